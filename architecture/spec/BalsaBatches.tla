@@ -43,7 +43,7 @@ Send(b, to, sent) ==
     /\ requests' = requests \cup sent
     /\ UNCHANGED <<status, applied, isPartial, told>>
 
-\* Sender.mustSplit: of a batch that is answered in part, only the rest is asked for.
+\* Lane.isSendable: of a batch that is answered in part, only the rest is asked for.
 SendWhole(b) == mode[b] \in {"unsent", "whole"} /\ Open(b) = b /\ Send(b, "whole", {Request("batch", b)})
 Split(b) == mode[b] # "doubted" /\ Send(b, "split", {Request("single", {n}) : n \in Open(b)})
 GiveUp(b) == mode[b] # "unsent" /\ Send(b, "doubted", {[kind |-> "settle", numbers |-> {n}, lowest |-> 0] : n \in Open(b)})

@@ -56,7 +56,7 @@ Apply(r) ==
         /\ applied' = IF isInOrder THEN Append(applied, [batch |-> r.batch, number |-> r.number]) ELSE applied
         /\ UNCHANGED <<sender, requests>>
 
-\* Sequencer.admit
+\* CommandLane.admit
 Admit(b) ==
     /\ number[b] = 0 /\ fresh <= MaxNumber
     /\ \A a \in Open : a < b => number[a] # 0
@@ -73,7 +73,7 @@ RequestOf(b) ==
 
 Send(b) == number[b] # 0 /\ requests' = requests \cup {RequestOf(b)} /\ UNCHANGED <<replica, sender>>
 
-\* Sequencer.voidFrom
+\* CommandLane.onNeverApplied
 VoidFrom(b) == number' = [a \in Batch |-> IF a >= b THEN 0 ELSE number[a]] /\ mayJoin' = FALSE
 
 End(b, how) ==

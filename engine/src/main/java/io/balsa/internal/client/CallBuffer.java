@@ -151,15 +151,15 @@ abstract class CallBuffer implements CommandClaim.Owner {
     }
 
     /** Of all calls with their prefixes: what the limits on queued and held bytes count. */
-    int size() {
+    public int size() {
         return length - HEADER_LENGTH;
     }
 
-    int answered() {
+    public int answered() {
         return answered;
     }
 
-    int unanswered() {
+    public int unanswered() {
         return count - answered;
     }
 
@@ -174,7 +174,7 @@ abstract class CallBuffer implements CommandClaim.Owner {
     }
 
     /** Computes the checksum of a batch. */
-    void seal(Checksum checksum) {
+    public void seal(Checksum checksum) {
         if (count > 1) {
             CommandBatch.seal(bytes, 0, length, count, checksum);
         }

@@ -386,7 +386,7 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
     Outcome awaitUnlessBusy(int kind, Waiter waiter, long deadlineNs) {
         Outcome outcome = waiter.await(clock, deadlineNs + GRACE_NS, unknownOutcomes);
         // The loop repeats a command or read for as long as it can be answered in time.
-        return Throttle.slotOf(kind) < 0 && outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY
+        return CallKinds.throttleOf(kind) < 0 && outcome instanceof Outcome.NotAppended no && no.reason() == Reason.BUSY
                 ? null
                 : outcome;
     }

@@ -25,4 +25,19 @@ public interface CallKinds {
 
     /** A call for a command with a reserved id: 8 bytes of its session and 8 of its number are before it. */
     int RESERVED = 1 << 11;
+
+    int ALL = -1;
+
+    /** How many kinds of calls are throttled apart: commands of the session, commands without one, and reads. */
+    int THROTTLES = 3;
+
+    /** Which throttle the calls of a kind have; negative for none. */
+    static int throttleOf(int kind) {
+        return switch (kind) {
+            case SUBMIT, RESERVED -> 0;
+            case PLAIN -> 1;
+            case QUERY, READ -> 2;
+            default -> -1;
+        };
+    }
 }

@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.StampedLock;
-import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +47,13 @@ final class CallQueue {
     private final AtomicLong endedCalls = new AtomicLong();
     private final AtomicLong endedBytes = new AtomicLong();
 
-    private final MutableLong heldBytes = new MutableLong();
     private final RequestPool pool;
 
     private Wakeup wakeup = () -> {};
     private volatile int maxBatchLength;
     private volatile int congested;
 
-    /** Under a lasting overload, calls with a shorter timeout would be too late. One for each {@link Throttle#slotOf slot}; null before the first. */
+    /** Under a lasting overload, calls with a shorter timeout would be too late. One for each {@link CallKinds#throttleOf throttle}; null before the first. */
     private volatile @Nullable AtomicLongArray leastTimeoutsNs;
 
     private volatile boolean isClosed;
@@ -67,7 +65,7 @@ final class CallQueue {
         maxBytes = (long) maxQueuedBytes + limits.backlogs().maxHeldBytes();
         commandsPerTurn = limits.commandsPerTurn();
         maxBatchLength = batchLimit(limits);
-        pool = new RequestPool(maxQueuedBytes, this::wake, heldBytes);
+        pool = new RequestPool(maxQueuedBytes, this::wake);
     }
 
     /** Longest batch with these limits. It is no longer than the longest command, so it fits wherever that does. */
@@ -158,7 +156,7 @@ final class CallQueue {
     /** Whether the calls before a new one would outlast its timeout (Rule 90). */
     boolean wouldBeLate(int kind, long timeoutNs) {
         AtomicLongArray least = leastTimeoutsNs;
-        int slot = least == null ? -1 : Throttle.slotOf(kind);
+        int slot = least == null ? -1 : CallKinds.throttleOf(kind);
         return least != null && slot >= 0 && Math.max(0, timeoutNs) < least.get(slot);
     }
 
@@ -191,7 +189,7 @@ final class CallQueue {
     void added(Request request, int length, Object caller, long correlationId) {
         request.add(length, caller, correlationId);
         placedBytes.setRelease(placedBytes.getPlain() + PREFIX_LENGTH + length);
-        placedCalls += request.kind() == CallKinds.SESSION ? 0 : 1;
+        placedCalls += isLimited(request) ? 1 : 0;
         if (request.count() > 1) {
             return;
         }
@@ -317,6 +315,18 @@ final class CallQueue {
         }
     }
 
+    private static boolean isLimited(Request request) {
+        return request.kind() != CallKinds.SESSION;
+    }
+
+    /** So many more calls of a request have their outcomes. Loop thread. */
+    void release(Request request, int calls) {
+        releaseCalls(isLimited(request) ? calls : 0);
+        if (calls == request.unanswered()) {
+            releaseBytes(request.size());
+        }
+    }
+
     /** So many calls count no more against the limit; negative for calls that count again. */
     void releaseCalls(int calls) {
         endedCalls.addAndGet(calls);
@@ -327,16 +337,20 @@ final class CallQueue {
         endedBytes.setRelease(endedBytes.getPlain() + bytes);
     }
 
+    int maxBatchLength() {
+        return maxBatchLength;
+    }
+
     /** Batches grow to this length at most from now on. Loop thread. */
     void limitBatches(int length) {
         maxBatchLength = length;
     }
 
-    /** Refuses the calls of that {@link Throttle#slotOf slot} with a shorter timeout from now on. Loop thread. */
+    /** Refuses the calls of that {@link CallKinds#throttleOf throttle} with a shorter timeout from now on. Loop thread. */
     void requireTimeout(int slot, long leastNs) {
         AtomicLongArray least = leastTimeoutsNs;
         if (least == null && leastNs > 0) {
-            least = new AtomicLongArray(Throttle.SLOTS);
+            least = new AtomicLongArray(CallKinds.THROTTLES);
             leastTimeoutsNs = least;
         }
         if (least != null && least.getPlain(slot) != leastNs) {
@@ -364,11 +378,6 @@ final class CallQueue {
 
     boolean isWaiting() {
         return isWaiting;
-    }
-
-    /** Of the requests that wait for a leader, or for the answer of another node. Loop thread. */
-    long heldBytes() {
-        return heldBytes.get();
     }
 
     int waitingBytes() {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one {@link io.balsa.api.CommandStream} (Rule 61). It lists the stream's pending requests, releases either consecutive commands or
- * consecutive queries for sending, cancels what follows a failed command, and holds back outcomes that arrive early. {@link Sequencer} ensures
- * that a command which is already in flight cannot be applied without those before it. Loop thread, unless noted.
+ * consecutive queries for sending, cancels what follows a failed command, and holds back outcomes that arrive early. The lane of commands
+ * ensures that a command which is already in flight cannot be applied without those before it. Loop thread, unless noted.
  */
 public final class CallStream {
     /** The calls between two resumes. A failure cancels only calls of its own segment. */
@@ -136,20 +136,23 @@ public final class CallStream {
     /** Holds back the other parts of a batch that was released and then split. */
     void gateAfter(Request firstPart) {
         firstGated = firstPart.nextInStream;
-        for (Request part = firstGated; part != null && !part.isGated(); part = part.nextInStream) {
-            part.onGatedAsPart();
+        for (Request part = firstGated; part != null && !part.isGated; part = part.nextInStream) {
+            part.isGated = true;
         }
     }
 
-    void onCommandApplied(Request request) {
-        if (!request.isChained() || request.number() >= appliedNumber) {
+    void onApplied(Request request) {
+        if (!request.isRead() && (!request.isChained() || request.number() >= appliedNumber)) {
             appliedNumber = request.number();
             appliedIndex = request.nextIndex() - 1;
         }
     }
 
-    /** Before the failure is delivered. */
-    void onCommandFailed(Request failed) {
+    /** Before the failure is delivered. Only that of a command breaks the stream. */
+    void onFailed(Request failed) {
+        if (failed.isRead()) {
+            return;
+        }
         Segment broken = Objects.requireNonNull(failed.segment());
         broken.isBroken = true;
         for (Request later = failed.nextInStream;

@@ -48,12 +48,12 @@ public final class OpenNumbers {
     }
 
     /** Their session has ended, so they must not count against the limits of the next. */
-    void closeAll() {
+    public void closeAll() {
         Arrays.fill(open, 0);
         lowest = next;
     }
 
-    boolean isOpen(long number) {
+    public boolean isOpen(long number) {
         return number >= lowest && (open[word(number)] & 1L << number) != 0;
     }
 

@@ -258,7 +258,7 @@ public final class OrderedDelivery implements MessageTaker {
     private long boundOfCallsInFlight(long needed) {
         long bound = Long.MAX_VALUE;
         for (Request request = firstPending.get(); request != null; request = request.next) {
-            if ((request.kind() & KINDS) != 0 && !request.isGated() && (request.isRead() || request.mayApply())) {
+            if ((request.kind() & KINDS) != 0 && !request.isGated && (request.isRead() || request.mayApply())) {
                 boolean followsChain = request.isChained() && request.number() + request.answered() > chainNumber;
                 bound = Math.min(bound, Math.max(request.knownIndex(), followsChain ? chainIndex : 0));
             }

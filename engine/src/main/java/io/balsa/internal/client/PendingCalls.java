@@ -2,6 +2,7 @@ package io.balsa.internal.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.balsa.api.MessageListener;
 import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.eventloop.ClosingSteps;
@@ -12,6 +13,7 @@ import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * thread, where nothing else is said.
  */
 public final class PendingCalls {
+    /** A busy node keeps replying, so a longer time without a reply is an outage, such as a failover, a pause or a lost link. */
+    public static final long OUTAGE_NS = 250_000_000;
+
     private static final long SWEEP_INTERVAL_NS = 1_000_000;
 
     /** A sweep visits every request, so with very many it waits longer: it then takes a small share of the loop's time. */
@@ -42,19 +47,22 @@ public final class PendingCalls {
     private final Interrupts interrupts = new Interrupts();
     private final OpenNumbers numbers = new OpenNumbers();
     private final UnknownOutcomes unknownOutcomes = new UnknownOutcomes();
-    private final Sequencer sequencer = new Sequencer(numbers, unknownOutcomes);
-
-    /** By {@link Throttle#slotOf}; null until there is such a call. */
-    final @Nullable Throttle[] throttles = new Throttle[Throttle.SLOTS];
-
-    /** Null while there is no throttle. */
-    private @Nullable Silence silence;
 
     /** Streams in which a request has ended, so that others may be released or cancelled; null until there is one. */
     private @Nullable ArrayDeque<CallStream> dueStreams;
 
     private boolean hasGuards;
-    private int endedRequests;
+    private int callLimit = Integer.MAX_VALUE;
+    private long nextSerial;
+    private long heldBytes;
+    private long turnNs;
+
+    /** When a node last sent a result, or was busy. */
+    private long heardAtNs;
+
+    // The longest time without that which has ended since the oldest open call was made.
+    private long silentFromNs;
+    private long silentUntilNs;
 
     // A token is a slot in its lower half and the generation of that slot in its upper half.
     private IntArrayList freeSlots = new IntArrayList();
@@ -93,11 +101,17 @@ public final class PendingCalls {
         delivery = new OutcomeDelivery(queue, completions, events, interrupts);
         forms = new CallForms(queue, limits, clock, unknownOutcomes, events);
         forms.feeds().seed(chance);
+        turnNs = heardAtNs = silentFromNs = silentUntilNs = clock.nanoTime();
     }
 
     /** As {@link CallQueue#batchLimit}. */
     public static int batchLimit(LimitsConfig limits) {
         return CallQueue.batchLimit(limits);
+    }
+
+    /** A sum that cannot overflow. */
+    public static long deadlineNs(long nowNs, long timeoutNs) {
+        return CallQueue.deadlineNs(nowNs, timeoutNs);
     }
 
     /** What callers call. Any thread. */
@@ -111,62 +125,52 @@ public final class PendingCalls {
         completions.consumer(consumer);
     }
 
+    /**
+     * From now on the loop delivers outcomes and messages, in log order. Before the first turn.
+     *
+     * @param queueBytes of the messages that are held
+     * @param expectsMessages whether this process has a session to which messages may come
+     */
+    public void deliverInOrder(
+            OwnMessages messages, @Nullable MessageListener listener, int queueBytes, BooleanSupplier expectsMessages) {
+        OrderedDelivery ordered =
+                new OrderedDelivery(queue, delivery, this::first, expectsMessages, listener, queueBytes);
+        delivery.mergeWith(ordered);
+        if (listener != null) {
+            messages.deliverTo(ordered);
+        }
+    }
+
     /** A turn begins, before replies are handled. */
     public void onTurn(long nowNs) {
-        if (silence != null) {
-            silence.onTurn(nowNs);
-        }
-        for (Throttle throttle : throttles) {
-            if (throttle != null) {
-                throttle.onTurn(nowNs);
-            }
-        }
+        turnNs = nowNs;
     }
 
-    /** A command or read may leave from now on, as far as its {@link Throttle} lets it. */
-    public void enqueue(Request request) {
-        int slot = Throttle.slotOf(request.kind());
-        if (slot >= 0) {
-            Throttle throttle = throttles[slot];
-            throttle = throttle == null ? new Throttle(queue.nowNs()) : throttle;
-            throttles[slot] = throttle;
-            silence = silence == null ? new Silence(queue.nowNs()) : silence;
-            throttle.add(request, null);
-        }
-    }
-
-    /** A request has to wait, because a node or a link has no room for it. */
-    public void onDeferred(Request request) {
-        if (request.throttle != null) {
-            request.throttle.onBacklog();
-        }
-    }
-
-    /** Ends a request that could leave now, if its answer would come too late. @return whether it did */
-    public boolean refuseIfLate(Request request) {
-        if (!(request.throttle instanceof Throttle throttle && throttle.refusesAsLate(request))) {
-            return false;
-        }
-        refuseAsLate(request, throttle);
-        return true;
-    }
-
-    private void refuseAsLate(Request request, Throttle throttle) {
-        // BUSY tells a caller to slow down, which is no remedy if an outage has taken most of its time.
-        boolean isOutage = silence != null && silence.hasMadeLate(request.calledAtNs(), request.timeoutNs());
-        notAppended(request, isOutage && !throttle.isOverloadLasting() ? Reason.DEADLINE : Reason.BUSY);
-    }
-
-    /** As {@link Throttle#hasDelayed}. */
-    public boolean isDelayed(Request request) {
-        return request.throttle != null && request.throttle.hasDelayed(request);
+    /** When the present turn began, or took its calls. */
+    public long turnNs() {
+        return turnNs;
     }
 
     /** A node has sent a result, or is busy. Either shows that there is no outage. */
-    void onSignOfLife() {
-        if (silence != null && first != null) {
-            silence.onReply(first.calledAtNs());
+    public void onSignOfLife() {
+        long calledAtNs = first == null ? turnNs : first.calledAtNs();
+        if (partNs(heardAtNs, turnNs, calledAtNs) > partNs(silentFromNs, silentUntilNs, calledAtNs)) {
+            silentFromNs = heardAtNs;
+            silentUntilNs = turnNs;
         }
+        heardAtNs = turnNs;
+    }
+
+    /** Whether an outage, perhaps the present one, has taken most of a request's timeout. */
+    public boolean hasOutageMadeLate(Request request) {
+        long earlierNs = partNs(silentFromNs, silentUntilNs, request.calledAtNs());
+        long presentNs = partNs(heardAtNs, turnNs, request.calledAtNs());
+        return Math.max(earlierNs, presentNs) > Math.max(request.timeoutNs() / 2, OUTAGE_NS);
+    }
+
+    /** How much of an interval lies after a call; negative if it ended before. */
+    private static long partNs(long beginNs, long endNs, long calledAtNs) {
+        return Math.min(endNs - beginNs, endNs - calledAtNs);
     }
 
     /** Takes what callers have queued. Requests that expired meanwhile end here. @return how many calls there were */
@@ -224,11 +228,10 @@ public final class PendingCalls {
         int released = 0;
         for (Request request = stream.release(hasGuards); request != null; request = stream.release(hasGuards)) {
             if (request.breaksOnRejection() && !hasGuards && request.count() > 1) {
-                request = split(request);
+                request = split(request, _ -> {});
                 stream.gateAfter(request);
             }
             released += request.count();
-            moveToEnd(request);
             if (request.isCancelled()) {
                 notAppended(request, Reason.STREAM_BROKEN);
             } else {
@@ -238,35 +241,29 @@ public final class PendingCalls {
         return released;
     }
 
-    /** Requests are sent in the order of their list, and later ones have left while a stream held this one back. */
-    private void moveToEnd(Request request) {
-        if (request != last) {
-            link(request.previous, request.next);
-            link(last, request);
-            link(request, null);
-        }
-    }
-
     /** Whether the replicas stop a batch at a rejection (Rule 72). If not, a typed stream has one command in flight. */
-    void useGuards(boolean areEnforced) {
+    public void useGuards(boolean areEnforced) {
         hasGuards = areEnforced;
-    }
-
-    OutcomeDelivery delivery() {
-        return delivery;
     }
 
     CallQueue queue() {
         return queue;
     }
 
-    /** Changes whenever a request ends. */
-    int endedRequests() {
-        return endedRequests;
+    /** As {@link OrderedDelivery#drain}. */
+    public void drain() {
+        delivery.drain();
     }
 
-    Sequencer sequencer() {
-        return sequencer;
+    /** Whether an empty queue takes so many bytes at once. */
+    public boolean couldTake(int bytes) {
+        return queue.couldTake(0, bytes);
+    }
+
+    /** For so many calls that join a lane. @return the first */
+    public long takeSerials(int count) {
+        nextSerial += count;
+        return nextSerial - count;
     }
 
     private @Nullable Request nextTaken() {
@@ -305,7 +302,7 @@ public final class PendingCalls {
         }
         int slot = freeSlots.popInt();
         slots[slot] = request;
-        request.onTaken(nextToken(slot));
+        request.onToken(nextToken(slot));
         Request previous = before == null ? last : before.previous;
         link(previous, request);
         link(request, before);
@@ -355,11 +352,6 @@ public final class PendingCalls {
         queue.releaseBuffers();
         numbers.shrink();
         delivery.releaseBuffers();
-        if (requests == 0) {
-            publishLoad();
-            Arrays.fill(throttles, null);
-            silence = null;
-        }
         if (requests == 0 && slots.length > FIRST_SLOTS) {
             removeSlots();
         }
@@ -384,13 +376,16 @@ public final class PendingCalls {
         }
     }
 
-    BufferPool pool() {
+    public BufferPool pool() {
         return pool;
     }
 
-    /** Makes a request unsent, under a new token: replies that name the present one find nothing from now on. */
-    void retry(Request request, boolean mayHaveApplied) {
-        request.onRetry(nextToken((int) request.token()), mayHaveApplied);
+    /** Gives a request a new token. {@code mayHaveApplied}: whether the last sending may have had an effect. */
+    public void retry(Request request, boolean mayHaveApplied) {
+        request.onToken(nextToken((int) request.token()));
+        if (mayHaveApplied) {
+            request.markInDoubt();
+        }
     }
 
     private long nextToken(int slot) {
@@ -405,7 +400,7 @@ public final class PendingCalls {
     }
 
     /** Replaces a batch by one request for each command without an outcome, with the same number and in the same place. @return the first */
-    Request split(Request batch) {
+    public Request split(Request batch, Consumer<Request> lane) {
         Request[] parts = new Request[batch.unanswered()];
         batch.moveCalls(position -> {
             Request part = queue.spare().onBegunAsPart(batch, position);
@@ -415,17 +410,11 @@ public final class PendingCalls {
         int movedBytes = 0;
         for (Request part : parts) {
             insert(part, batch);
-            if (batch.throttle != null) {
-                batch.throttle.add(part, batch);
-            }
-            if (batch.isUnsent()) {
-                part.onSubmitted();
-            }
+            lane.accept(part);
             movedBytes += part.size();
         }
         openCalls -= parts.length;
         queue.releaseBytes(batch.size() - movedBytes);
-        sequencer.onSplit(batch, parts[0]);
         remove(batch);
         return parts[0];
     }
@@ -436,16 +425,13 @@ public final class PendingCalls {
         onSignOfLife();
         request.onApplied(block.index() + count);
         releaseCalls(request, count, true);
-        if (request.throttle != null) {
-            request.throttle.onResults(request, count, block.length());
-        }
         CallStream stream = request.stream();
-        if (stream != null && !request.isRead()) {
-            stream.onCommandApplied(request);
+        if (stream != null) {
+            stream.onApplied(request);
         }
         boolean isRejected = request.breaksOnRejection() && Guards.endsWithRejection(block);
         if (stream != null && isRejected) {
-            stream.onCommandFailed(request);
+            stream.onFailed(request);
         }
         DirectBuffer results = block.buffer();
         if (count == 1) {
@@ -467,8 +453,8 @@ public final class PendingCalls {
 
     /** Rule 72: the replicas skip the rest of a guarded batch, and of its chain. */
     private void endAtRejection(Request request) {
-        if (request.isGuarded() && request.isChained()) {
-            sequencer.voidFrom(request);
+        if (request.isGuarded() && request.isChained() && request.owner != null) {
+            request.owner.onNeverApplied(request);
         }
         if (request.unanswered() == 0) {
             remove(request);
@@ -489,12 +475,12 @@ public final class PendingCalls {
 
     private void fail(Request request, Reason cause, boolean isUnknown) {
         Reason reason = request.isCancelled() && !isUnknown ? Reason.STREAM_BROKEN : cause;
-        if (request.isChained() && !isUnknown) {
-            sequencer.voidFrom(request);
+        if (request.isChained() && !isUnknown && request.owner != null) {
+            request.owner.onNeverApplied(request);
         }
         CallStream stream = request.stream();
-        if (stream != null && !request.isRead()) {
-            stream.onCommandFailed(request);
+        if (stream != null) {
+            stream.onFailed(request);
         }
         // The numbers of unknown outcomes stay open until the cluster has said what became of them.
         releaseCalls(request, request.unanswered(), !isUnknown);
@@ -510,12 +496,7 @@ public final class PendingCalls {
     /** Before the handlers run, so that they find room for their next calls. */
     private void releaseCalls(Request request, int calls, boolean closesNumbers) {
         openCalls -= calls;
-        if (request.kind() != CallKinds.SESSION) {
-            queue.releaseCalls(calls);
-        }
-        if (calls == request.unanswered()) {
-            queue.releaseBytes(request.size());
-        }
+        queue.release(request, calls);
         if (closesNumbers && request.isReserved()) {
             // The number stays open until the cluster keeps the outcome.
             unknownOutcomes.begin(request.nextId());
@@ -525,15 +506,13 @@ public final class PendingCalls {
     }
 
     private void remove(Request request) {
-        sequencer.remove(request);
-        if (request.throttle != null) {
-            request.throttle.remove(request);
+        if (request.owner != null) {
+            request.owner.onEnded(request);
         }
         link(request.previous, request.next);
         slots[(int) request.token()] = null;
         freeSlots.pushInt((int) request.token());
         requests--;
-        endedRequests++;
         CallStream stream = request.stream();
         if (stream != null) {
             stream.remove(request);
@@ -565,18 +544,16 @@ public final class PendingCalls {
         return before - requests;
     }
 
-    /** Its deadline has passed although there is a leader. */
-    void expire(Request request) {
-        if (!request.mayApply() && request.throttle instanceof Throttle throttle && throttle.hasDelayed(request)) {
-            // Also the last reads of a burst, which have left by now.
-            refuseAsLate(request, throttle);
-        } else if (!refuseIfLate(request)) {
-            giveUp(request, Reason.DEADLINE, Reason.DEADLINE);
+    private void expire(Request request) {
+        if (request.owner == null) {
+            notAppended(request, Reason.DEADLINE);
+        } else {
+            request.owner.onExpired(request);
         }
     }
 
     /** Ends a request with what is known of it. */
-    void giveUp(Request request, Reason whenNotAppended, Reason whenUnknown) {
+    public void giveUp(Request request, Reason whenNotAppended, Reason whenUnknown) {
         fail(request, request.mayApply() ? whenUnknown : whenNotAppended, request.mayApply());
     }
 
@@ -591,7 +568,6 @@ public final class PendingCalls {
         giveUpAll(true, reason);
         unknownOutcomes.end();
         delivery.drain();
-        flush(nowNs);
         return calls;
     }
 
@@ -630,16 +606,12 @@ public final class PendingCalls {
 
     /** Ends a turn. */
     public void flush(long nowNs) {
-        publishLoad();
         delivery.flush(nowNs);
     }
 
-    private void publishLoad() {
-        for (int slot = 0; slot < throttles.length; slot++) {
-            if (throttles[slot] instanceof Throttle throttle) {
-                queue.requireTimeout(slot, throttle.afterSending());
-            }
-        }
+    /** As {@link CallQueue#requireTimeout}. */
+    public void requireTimeout(int throttle, long leastNs) {
+        queue.requireTimeout(throttle, leastNs);
     }
 
     /** The oldest request; {@link Request#next} leads to the others. */
@@ -648,21 +620,38 @@ public final class PendingCalls {
         return first;
     }
 
-    int requestCount() {
-        return requests;
+    /** A request begins or ceases to count as {@link #heldBytes}. */
+    public void countHeld(Request request, boolean isHeld) {
+        heldBytes += isHeld ? request.size() : -request.size();
     }
 
     /** Of the requests that wait for a leader, or for the answer of another node. */
     public long heldBytes() {
-        return queue.heldBytes();
+        return heldBytes;
     }
 
-    void limitBatches(int length) {
-        queue.limitBatches(length);
+    public void limitBatches(int length) {
+        if (length != queue.maxBatchLength()) {
+            queue.limitBatches(length);
+        }
+    }
+
+    /** A longer batch that was made before is split. */
+    public int batchLimit() {
+        return queue.maxBatchLength();
+    }
+
+    /** The node at the other end takes commands and queries of this length; 0 if unknown. */
+    public void limitCalls(int nodesLimit) {
+        callLimit = nodesLimit > 0 ? nodesLimit : Integer.MAX_VALUE;
+    }
+
+    public int callLimit() {
+        return callLimit;
     }
 
     /** Random and not 0: tells the sessions of this process from those with the same ids in another cluster. */
-    int check() {
+    public int check() {
         return check;
     }
 
@@ -721,20 +710,11 @@ public final class PendingCalls {
         return queue.isWaiting();
     }
 
-    /** Until the next deadline or the end of a pause; 0 or less if a call waits for anything but its answer or its completer. */
+    /** Until the next deadline; 0 or less if a call waits for anything but its answer or its completer. */
     public long idleNs(long nowNs) {
         boolean hasWork = queue.isWaiting() || !delivery.isEmpty() || isClosed();
         long ns = Math.min(completions.idleNs(), requests == 0 ? Long.MAX_VALUE : sweepAtNs - nowNs);
-        return hasWork ? 0 : Math.min(ns, throttledNs());
-    }
-
-    /** Until calls that are held back may leave without a further reply; {@link Long#MAX_VALUE} for never. */
-    public long throttledNs() {
-        long ns = Long.MAX_VALUE;
-        for (Throttle throttle : throttles) {
-            ns = throttle == null || !throttle.isBacklogged() ? ns : Math.min(ns, throttle.idleNs());
-        }
-        return ns;
+        return hasWork ? 0 : ns;
     }
 
     /** Whether no call waits for anything. */

@@ -9,23 +9,16 @@ import io.balsa.codec.CommandOrder;
 import io.balsa.codec.RequestKind;
 import io.balsa.internal.wire.Guards;
 import io.balsa.spi.CommandBatch;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Calls that are sent, retried and timed out together: a batch of commands, or one call of another kind. Callers fill it under the lock of
  * {@link CallQueue}. The loop owns it from then on, and returns it to the pool once every call has its outcome.
  *
- * <p>Other classes decide what happens to a request, and report it by the methods {@code on...}. Only this class changes its {@link State}, and
- * {@link Event} is the table of the transitions. Any other transition throws {@link IllegalStateException}, which stops the node or client,
- * because going on could apply a command twice or out of order.
- *
- * <p>Two marks outlast a change of state, because they decide the outcome: {@link #isInDoubt} and {@link #isCancelled}. Commands of the session
- * also have a {@link Stage}, their place in the order.
+ * <p>Once it may leave, it belongs to the lane of its kind, which changes its {@link State}. A change that is not possible throws {@link
+ * IllegalStateException}, which stops the node or client, because going on could apply a command twice or out of order.
  */
 public final class Request extends CallBuffer {
     /** Before the payload of a {@link CallKinds#READ} or a {@link CallKinds#RESERVED}: two numbers. */
@@ -34,104 +27,40 @@ public final class Request extends CallBuffer {
     /** A batch has one deadline, the latest of its commands. So a command joins only when its own is that near. */
     private static final long DEADLINE_TOLERANCE_NS = 1_000_000;
 
-    /** Where a request is. */
-    enum State {
-        /** In the pool. */
-        FREE,
-        /** In the queue, where callers may add commands. */
-        QUEUED,
-        /** The loop has it, and passes it on at once, unless it is a read for which its own node has no time yet. */
-        TAKEN,
-        /** Waits for earlier calls of its stream. */
-        GATED,
-        /** A part of a batch that its stream released and split. It waits for the parts before it. */
-        GATED_PART,
-        /** A read that this node answers itself. */
-        LOCAL_READ,
-        /** Waits for a leader, for the session, or for its turn. */
-        UNSENT,
-        /** The leader refused the commands together. They are split, and sent one by one. */
-        OVERSIZED,
-        /** Another node owes the reply. */
-        SENT,
-        /** Sent, and to be sent once more under the same token. The first sending may still be answered. */
-        REPEATING,
-        /** Sent, but certain not to be applied, because its chain has ended. */
-        SENT_VOID,
-        /** Given to this node as leader. No change of leader loses it. */
-        HERE,
-        /** Given to this node as leader, but certain not to be applied. */
-        HERE_VOID;
+    /** Who has a request, and is to act on it. */
+    public enum Place {
+        NONE,
+        LANE,
+        OTHER_NODE,
+        OWN_NODE
+    }
+
+    /** Each lane defines those that its requests can reach. {@code mayApply}: whether the present sending may have an effect. */
+    public record State(String name, Place place, boolean mayApply) {
+        /** Not ready to be sent: in the queue, behind earlier calls of its stream, or a read for which its own node has no time yet. */
+        public static final State TAKEN = new State("TAKEN", Place.NONE, false);
 
         /** Whether a node has it, or may have. */
-        boolean isInFlight() {
-            return switch (this) {
-                case LOCAL_READ, SENT, SENT_VOID, HERE, HERE_VOID -> true;
-                case FREE, QUEUED, TAKEN, GATED, GATED_PART, UNSENT, OVERSIZED, REPEATING -> false;
-            };
+        public boolean isInFlight() {
+            return place == Place.OTHER_NODE || place == Place.OWN_NODE;
         }
 
         /** Whether its bytes count against {@code max-held-bytes}. */
-        boolean isHeld() {
-            return switch (this) {
-                case GATED_PART, UNSENT, OVERSIZED, SENT, REPEATING, SENT_VOID -> true;
-                case FREE, QUEUED, TAKEN, GATED, LOCAL_READ, HERE, HERE_VOID -> false;
-            };
+        public boolean isHeld() {
+            return place == Place.LANE || place == Place.OTHER_NODE;
         }
     }
 
-    /** What can happen to a request: the states in which it can, and the state that follows. */
-    enum Event {
-        /** A caller begins it, or the loop does for the parts of another. */
-        BEGIN(EnumSet.of(State.FREE), State.QUEUED),
-        TAKE(EnumSet.of(State.QUEUED), State.TAKEN),
-        GATE(EnumSet.of(State.TAKEN), State.GATED),
-        GATE_PART(EnumSet.of(State.TAKEN), State.GATED_PART),
-        RELEASE(EnumSet.of(State.GATED, State.GATED_PART), State.TAKEN),
-        READ_LOCALLY(EnumSet.of(State.TAKEN), State.LOCAL_READ),
-        SUBMIT(EnumSet.of(State.TAKEN), State.UNSENT),
-        SEND(EnumSet.of(State.UNSENT, State.REPEATING), State.SENT),
-        SEND_HERE(EnumSet.of(State.UNSENT, State.REPEATING), State.HERE),
-        /** This node as leader takes nothing now. */
-        DECLINE(EnumSet.of(State.HERE), State.UNSENT),
-        DECLINE_REPETITION(EnumSet.of(State.HERE), State.REPEATING),
-        REPEAT(EnumSet.of(State.SENT, State.REPEATING), State.REPEATING),
-        CANCEL_REPETITION(EnumSet.of(State.REPEATING), State.SENT),
-        VOID(EnumSet.of(State.SENT), State.SENT_VOID),
-        VOID_HERE(EnumSet.of(State.HERE), State.HERE_VOID),
-        /** It was refused or lost, and is sent again under a new token. */
-        RETRY(inFlight(State.LOCAL_READ), State.UNSENT),
-        REFUSE_LENGTH(EnumSet.of(State.UNSENT), State.OVERSIZED),
-        /** Results arrive, perhaps only the first of a batch. The state stays. */
-        APPLY(inFlight(State.LOCAL_READ, State.TAKEN), null),
+    /** A lane, as the pending calls see it. */
+    public interface Owner {
+        /** Its deadline has passed although there is a leader. The lane ends it. */
+        void onExpired(Request request);
+
+        /** No further command of this batch of a chain is applied. */
+        default void onNeverApplied(Request request) {}
+
         /** Every call has its outcome, or has moved to another request. */
-        END(EnumSet.complementOf(EnumSet.of(State.FREE)), State.FREE);
-
-        final Set<State> from;
-        final @Nullable State to;
-
-        Event(Set<State> from, @Nullable State to) {
-            this.from = from;
-            this.to = to;
-        }
-
-        private static Set<State> inFlight(State... others) {
-            Set<State> states = EnumSet.of(State.SENT, State.REPEATING, State.SENT_VOID, State.HERE, State.HERE_VOID);
-            states.addAll(List.of(others));
-            return states;
-        }
-    }
-
-    /** The place of a batch in the order of the session, which {@link Sequencer} decides. */
-    enum Stage {
-        /** Not subject to the order. {@link #onSequenced} leads to {@link #WAITING}. */
-        NONE,
-        /** {@link #onAdmitted} leads to {@link #ADMITTED}. An earlier sending may still be answered. */
-        WAITING,
-        /** {@link #onRewound} leads back to {@link #WAITING}, and {@link #onConcurrent} to {@link #CONCURRENT}. */
-        ADMITTED,
-        /** A blocking call with a reserved id, in flight. Calls that are made before it returns are concurrent with it, and need not wait. */
-        CONCURRENT
+        void onEnded(Request request);
     }
 
     /** What follows when the state machine rejects one of its commands. */
@@ -157,27 +86,36 @@ public final class Request extends CallBuffer {
     @Nullable
     Request nextInStream;
 
-    @Nullable
-    Request previousOfKind;
-
-    @Nullable
-    Request nextOfKind;
-
-    /** Lists it from the time that it may leave; null for a request about the session or the cluster. */
-    @Nullable
-    Throttle throttle;
-
-    /** Whether {@link Sender} has listed it under its present token. */
-    boolean isListed;
-
-    /** When it last left. */
-    long sentAtNs;
+    /** Whether it waits for earlier calls of its stream. */
+    boolean isGated;
 
     /** Delivers the outcomes that follow its own in its stream; null for none. */
     @Nullable
     List<Runnable> deferred;
 
-    private final MutableLong heldBytes;
+    // These belong to its lane.
+
+    public @Nullable Owner owner;
+    public @Nullable Request previousInLane;
+    public @Nullable Request nextInLane;
+    public @Nullable Request nextInFrame;
+    public State state = State.TAKEN;
+
+    /** Of its first call. Calls that join a lane later have higher ones. */
+    public long serial;
+
+    // When, and in which epoch, it last left.
+    public long sentAtNs;
+    public long epoch;
+
+    /** Of commands: another leader has replaced the entries of a sending. A member that lags may still hold them. */
+    public boolean wasSuperseded;
+
+    /** Of a read: a node has fallen silent while it had it. */
+    public boolean isSuspect;
+
+    /** Of a read: its node has reported that it takes much time or memory. */
+    public boolean isRunningLong;
 
     private int kind;
     private CallStream.@Nullable Segment segment;
@@ -185,21 +123,13 @@ public final class Request extends CallBuffer {
     private long firstDeadlineNs;
     private long deadlineNs;
 
-    private State state = State.FREE;
-    private Stage stage = Stage.NONE;
     private Rejection rejection = Rejection.IGNORED;
+    private boolean isInUse;
     private boolean isInDoubt;
-    private boolean wasSuperseded;
     private boolean hasVoidEntries;
     private boolean isCancelled;
     private boolean isReserved;
-    private int silences;
-    private boolean isRunningLong;
     private long token;
-
-    /** In which it was sent to another node. */
-    private long epoch;
-
     private long knownIndex;
     private long nextIndex;
 
@@ -209,41 +139,22 @@ public final class Request extends CallBuffer {
     private int check;
     private CommandOrder order = CommandOrder.NONE;
 
-    /** @param heldBytes the sum over all requests of the process whose state {@linkplain State#isHeld is held} */
-    Request(Runnable wake, MutableLong heldBytes) {
+    Request(Runnable wake) {
         super(wake);
-        this.heldBytes = heldBytes;
     }
 
-    private void on(Event event) {
-        require(event.from.contains(state), event);
-        State to = event.to == null ? state : event.to;
-        if (to.isHeld() != state.isHeld()) {
-            heldBytes.addAndGet(to.isHeld() ? size() : -size());
-        }
-        if (throttle != null && to.isInFlight() && !state.isInFlight()) {
-            throttle.onSent(this);
-        } else if (throttle != null && state.isInFlight() && !to.isInFlight()) {
-            throttle.onReturned(this);
-        }
-        state = to;
-    }
-
-    private void moveStage(Stage from, Stage to) {
-        require(stage == from, to);
-        stage = to;
-    }
-
-    private void require(boolean isPossible, Object change) {
+    /** Stops the node or client, unless that change of the request is possible. */
+    public void require(boolean isPossible, Object change) {
         if (!isPossible) {
-            throw new IllegalStateException("a request of kind " + kind + " in state " + state + " and stage " + stage
-                    + " cannot take the transition " + change + "; this is a bug in Balsa, please report it");
+            throw new IllegalStateException("a request of kind " + kind + " in state " + state.name() + " cannot go to "
+                    + change + "; this is a bug in Balsa, please report it");
         }
     }
 
     /** @param segment null unless its calls belong to a stream */
     Request onBegun(int kind, CallStream.@Nullable Segment segment, long nowNs, long deadlineNs) {
-        on(Event.BEGIN);
+        require(!isInUse, "a second use");
+        isInUse = true;
         this.kind = kind;
         this.segment = segment;
         this.calledAtNs = nowNs;
@@ -255,7 +166,7 @@ public final class Request extends CallBuffer {
     /** It takes over the calls of another request from that position on, and all that is known of them. */
     Request onBegunAsPart(Request whole, int position) {
         onBegun(whole.kind, whole.segment, whole.calledAtNs, whole.deadlineNs);
-        stage = whole.stage;
+        serial = whole.serial + position;
         rejection = whole.rejection;
         isInDoubt = whole.isInDoubt;
         wasSuperseded = whole.wasSuperseded;
@@ -280,10 +191,9 @@ public final class Request extends CallBuffer {
         deadlineNs += Math.max(0, callDeadlineNs - deadlineNs);
     }
 
-    void onTaken(long firstToken) {
-        on(Event.TAKE);
-        token = firstToken;
-        isListed = false;
+    /** Replies to earlier sendings find nothing from now on. */
+    void onToken(long newToken) {
+        token = newToken;
     }
 
     /** It cannot be applied before that index. */
@@ -292,17 +202,13 @@ public final class Request extends CallBuffer {
     }
 
     void onGated(boolean breaksOnRejection) {
-        on(Event.GATE);
+        isGated = true;
         rejection = breaksOnRejection && !isRead() ? Rejection.BREAKS_STREAM : Rejection.IGNORED;
-    }
-
-    void onGatedAsPart() {
-        on(Event.GATE_PART);
     }
 
     /** @param appliedIndex of the stream's latest command, which a read must reflect */
     void onReleased(boolean hasGuards, long appliedIndex) {
-        on(Event.RELEASE);
+        isGated = false;
         if (hasGuards && breaksOnRejection()) {
             rejection = Rejection.GUARDED;
         }
@@ -316,157 +222,75 @@ public final class Request extends CallBuffer {
         isCancelled = true;
     }
 
-    /** The node answers this read itself. */
-    public void onReadLocally() {
-        on(Event.READ_LOCALLY);
-    }
-
     /** A {@link CallKinds#RESERVED} whose id is still reserved becomes a command with that number. */
-    void onReservationUsed(CommandId id) {
+    public void onReservationUsed(CommandId id) {
         kind = CallKinds.SUBMIT;
         isReserved = true;
         onNumbered(id.session(), id.number(), id.check());
     }
 
-    void onSubmitted() {
-        on(Event.SUBMIT);
-    }
-
-    void onSequenced() {
-        moveStage(Stage.NONE, Stage.WAITING);
-    }
-
-    void onAdmitted() {
-        moveStage(Stage.WAITING, Stage.ADMITTED);
-    }
-
-    void onRewound() {
-        moveStage(Stage.ADMITTED, Stage.WAITING);
-    }
-
-    void onConcurrent() {
-        moveStage(Stage.ADMITTED, Stage.CONCURRENT);
-    }
-
     /** Under a second number, a command could be applied twice. */
-    void onNumbered(long sessionId, long firstNumber, int sessionCheck) {
-        require(number == 0 && (state == State.TAKEN || isUnsent()), "NUMBER");
+    public void onNumbered(long sessionId, long firstNumber, int sessionCheck) {
+        require(number == 0 && !state.isInFlight(), "new numbers");
         session = sessionId;
         number = firstNumber;
         check = sessionCheck;
     }
 
     /** It begins a chain, or continues one. */
-    void onChained(boolean isFirst) {
+    public void onChained(boolean isFirst) {
         order = isFirst ? CommandOrder.FIRST : CommandOrder.NEXT;
     }
 
     /** It has no predecessor to wait for any more, so the replicas are to decide on it for good. */
-    void onOldest() {
+    public void onOldest() {
         if (order == CommandOrder.NEXT) {
             order = CommandOrder.OLDEST;
         }
     }
 
-    void onSent(long inEpoch) {
-        on(Event.SEND);
-        isRunningLong = false;
-        epoch = inEpoch;
-    }
-
-    /** @return the event that undoes it, for {@link #onDeclined} */
-    Event onSentHere() {
-        Event undo = state == State.REPEATING ? Event.DECLINE_REPETITION : Event.DECLINE;
-        on(Event.SEND_HERE);
-        return undo;
-    }
-
-    void onDeclined(Event undo) {
-        on(undo);
-    }
-
-    /** It is sent once more as it was, so that the same leader recognizes it. */
-    void onRepeat() {
-        on(Event.REPEAT);
-        isInDoubt = true;
-    }
-
-    /** It counts as sent in that epoch. */
-    void onRepetitionCancelled(long inEpoch) {
-        on(Event.CANCEL_REPETITION);
-        epoch = inEpoch;
-    }
-
     /** Its commands are never applied under their present numbers, so they lose them, and no sending so far is in doubt. */
-    void onVoided() {
+    public void onVoided() {
         hasVoidEntries |= wasSuperseded || mayApply();
-        if (!isUnsent()) {
-            on(state == State.HERE ? Event.VOID_HERE : Event.VOID);
-        }
         number = 0;
         order = CommandOrder.NONE;
         isInDoubt = false;
     }
 
-    /** @param mayHaveApplied whether the last sending may have had an effect */
-    void onRetry(long newToken, boolean mayHaveApplied) {
-        on(Event.RETRY);
-        token = newToken;
-        isListed = false;
-        isInDoubt |= mayHaveApplied;
-    }
-
-    /** The node that has this read reports that it takes much time or memory. */
-    void onRunningLong() {
-        isRunningLong = true;
-    }
-
-    boolean isRunningLong() {
-        return isRunningLong;
-    }
-
-    /** The node that had it has fallen silent. @return how many have */
-    int onSilence() {
-        return ++silences;
-    }
-
-    /** Another leader has replaced the entries of a sending. A member that lags may still hold them. */
-    void markSuperseded() {
-        wasSuperseded = true;
+    /** A sending may have had an effect. */
+    public void markInDoubt() {
+        isInDoubt = true;
     }
 
     /** A recovery commits all that its survivor holds. */
-    void doubtIfSuperseded() {
+    public void doubtIfSuperseded() {
         isInDoubt |= wasSuperseded && number != 0;
-    }
-
-    /** After {@link #onRetry}. */
-    void onTooLarge() {
-        on(Event.REFUSE_LENGTH);
     }
 
     /** The next calls were applied, up to before that index. The rest of a batch is applied too, whatever a later reply says. */
     void onApplied(long endIndex) {
-        on(Event.APPLY);
+        require(!isUnsent() || state.mayApply(), "results");
         nextIndex = endIndex;
         isInDoubt = true;
     }
 
     /** @param keepsMemory whether the buffers stay as large as they are */
     void onEnded(boolean keepsMemory) {
-        on(Event.END);
+        require(isInUse, "a second end");
+        isInUse = false;
         clear(keepsMemory);
         previous = null;
         previousInStream = null;
         nextInStream = null;
-        previousOfKind = null;
-        nextOfKind = null;
-        throttle = null;
-        silences = 0;
+        previousInLane = null;
+        nextInLane = null;
+        nextInFrame = null;
+        owner = null;
+        isGated = false;
+        isSuspect = false;
         isRunningLong = false;
         deferred = null;
         segment = null;
-        stage = Stage.NONE;
         rejection = Rejection.IGNORED;
         isInDoubt = false;
         wasSuperseded = false;
@@ -477,59 +301,38 @@ public final class Request extends CallBuffer {
         order = CommandOrder.NONE;
     }
 
-    State state() {
-        return state;
-    }
-
-    Stage stage() {
-        return stage;
-    }
-
-    boolean isGated() {
-        return state == State.GATED || state == State.GATED_PART;
-    }
-
     /** Whether it waits to be sent. */
-    boolean isUnsent() {
-        return state == State.UNSENT || state == State.OVERSIZED || state == State.REPEATING;
+    public boolean isUnsent() {
+        return state.place() == Place.LANE;
     }
 
-    boolean isVoid() {
-        return state == State.SENT_VOID || state == State.HERE_VOID;
-    }
-
-    /** Whether another node owes a reply to a sending before that epoch. */
-    boolean isSentBefore(long laterEpoch) {
-        return state == State.REPEATING || ((state == State.SENT || state == State.SENT_VOID) && epoch < laterEpoch);
+    /** Whether another node has it from a sending before that epoch. */
+    public boolean isSentBefore(long laterEpoch) {
+        return state.place() == Place.OTHER_NODE && epoch < laterEpoch;
     }
 
     /** Whether it may have been applied, or may be later, for all that this process knows. */
-    boolean mayApply() {
-        return isInDoubt || (!isRead() && (state == State.SENT || state == State.REPEATING || state == State.HERE));
+    public boolean mayApply() {
+        return isInDoubt || (state.mayApply() && !isRead());
     }
 
     /** Whether an earlier sending may have had an effect. Then a refusal does not prove that it was not applied. */
-    boolean isInDoubt() {
+    public boolean isInDoubt() {
         return isInDoubt;
     }
 
     /** Whether a member may hold its commands under numbers that they have lost. A recovery from that member can still apply them. */
-    boolean hasVoidEntries() {
+    public boolean hasVoidEntries() {
         return hasVoidEntries;
     }
 
     /** Whether an earlier command of its stream has failed. It ends as soon as it cannot be applied any more. */
-    boolean isCancelled() {
+    public boolean isCancelled() {
         return isCancelled;
     }
 
-    /** Whether a node has fallen silent while it had this read. */
-    boolean isSuspect() {
-        return silences > 0;
-    }
-
     /** Whether its number was reserved: then the cluster is to keep its outcome. */
-    boolean isReserved() {
+    public boolean isReserved() {
         return isReserved;
     }
 
@@ -537,17 +340,17 @@ public final class Request extends CallBuffer {
         return rejection != Rejection.IGNORED;
     }
 
-    boolean isGuarded() {
+    public boolean isGuarded() {
         return rejection == Rejection.GUARDED;
     }
 
-    /** Whether it has numbers in a chain of the {@link Sequencer}. */
-    boolean isChained() {
+    /** Whether it has numbers in a chain (Rule 60). */
+    public boolean isChained() {
         return order != CommandOrder.NONE;
     }
 
     /** Whether it is in a chain, and the replicas let it wait for the batch before it. */
-    boolean followsPredecessor() {
+    public boolean followsPredecessor() {
         return order == CommandOrder.NEXT;
     }
 
@@ -557,7 +360,7 @@ public final class Request extends CallBuffer {
     }
 
     /** Of the first command in the session of this process; 0 for none. */
-    long number() {
+    public long number() {
         return number;
     }
 
@@ -567,7 +370,7 @@ public final class Request extends CallBuffer {
     }
 
     /** Index of the command after those that are answered. */
-    long nextIndex() {
+    public long nextIndex() {
         return nextIndex;
     }
 
@@ -580,8 +383,7 @@ public final class Request extends CallBuffer {
         return segment;
     }
 
-    @Nullable
-    CallStream stream() {
+    public @Nullable CallStream stream() {
         return segment == null ? null : segment.stream();
     }
 
@@ -591,12 +393,12 @@ public final class Request extends CallBuffer {
     }
 
     /** A session and its check as the first argument of a {@link CallKinds#RESERVED}. It only has to tell an id from those of other processes. */
-    static long sessionArgument(CommandId id) {
+    public static long sessionArgument(CommandId id) {
         return id.session() ^ ((long) id.check() << Integer.SIZE);
     }
 
     /** One of the two numbers before the payload. */
-    long argument(int position) {
+    public long argument(int position) {
         return bytes().getLong(HEADER_LENGTH + PREFIX_LENGTH + position * Long.BYTES, LITTLE_ENDIAN);
     }
 
@@ -643,7 +445,7 @@ public final class Request extends CallBuffer {
         return calledAtNs;
     }
 
-    long timeoutNs() {
+    public long timeoutNs() {
         return deadlineNs - calledAtNs;
     }
 

@@ -4,7 +4,6 @@ import static io.balsa.internal.client.CallBuffer.USUAL_BATCH_LENGTH;
 
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
-import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,19 +26,17 @@ final class RequestPool {
 
     private final int limitBytes;
     private final Runnable wake;
-    private final MutableLong heldBytes;
 
     /** @param limitBytes of the buffers in each stack */
-    RequestPool(int limitBytes, Runnable wake, MutableLong heldBytes) {
+    RequestPool(int limitBytes, Runnable wake) {
         this.limitBytes = Math.max(limitBytes, MIN_LIMIT_BYTES);
         this.wake = wake;
-        this.heldBytes = heldBytes;
     }
 
     /** An empty request for a call of that kind and length. Under the lock. */
     Request take(int kind, int length) {
         Request request = stackFor(kind, length > USUAL_BATCH_LENGTH).pop();
-        return request == null ? new Request(wake, heldBytes) : request;
+        return request == null ? new Request(wake) : request;
     }
 
     /** Ends a request, and keeps it within the limit. Loop thread, or under the lock. */

@@ -51,7 +51,7 @@ public final class SessionCalls {
     }
 
     /** The session as the loop knows it, which answers the questions of callers. */
-    interface OpenSession {
+    public interface OpenSession {
         Name name();
 
         CommandId reserve(long timeoutNs);
@@ -76,7 +76,7 @@ public final class SessionCalls {
     }
 
     /** A request about a session. */
-    static DirectBuffer encode(SessionChange change, long session, long command, int check, long idleMs) {
+    public static DirectBuffer encode(SessionChange change, long session, long command, int check, long idleMs) {
         UnsafeBuffer request =
                 new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH + SessionTermsEncoder.BLOCK_LENGTH]);
         new SessionEntryEncoder()
@@ -92,7 +92,7 @@ public final class SessionCalls {
     }
 
     /** A request to open or resume a session. */
-    static DirectBuffer withToken(DirectBuffer opening, long token) {
+    public static DirectBuffer withToken(DirectBuffer opening, long token) {
         UnsafeBuffer request = new UnsafeBuffer(new byte[opening.capacity() + SessionOpeningEncoder.BLOCK_LENGTH]);
         request.putBytes(0, opening, 0, opening.capacity());
         new SessionOpeningEncoder().wrap(request, opening.capacity()).token(token);
@@ -140,7 +140,7 @@ public final class SessionCalls {
     }
 
     /** Records whether the cluster opens a session for this process. Loop thread. */
-    void onAvailable(boolean isAvailable) {
+    public void onAvailable(boolean isAvailable) {
         int last = availability;
         if (isAvailable != (last % 2 == 0)) {
             availability = last + 1;
@@ -156,7 +156,7 @@ public final class SessionCalls {
         staysOpen = true;
     }
 
-    boolean staysOpen() {
+    public boolean staysOpen() {
         return staysOpen;
     }
 
@@ -190,7 +190,7 @@ public final class SessionCalls {
     }
 
     /** Loop thread. */
-    void answer(OpenSession open) {
+    public void answer(OpenSession open) {
         for (Question<?> question = next(); question != null; question = next()) {
             question.answerFrom(open);
         }

@@ -41,7 +41,7 @@ public final class UnknownOutcomes {
             this.id = id;
         }
 
-        CommandId id() {
+        public CommandId id() {
             return Objects.requireNonNull(id);
         }
 
@@ -74,7 +74,7 @@ public final class UnknownOutcomes {
     }
 
     /** A command ended so. Loop thread. */
-    Doubt begin(CommandId id) {
+    public Doubt begin(CommandId id) {
         Doubt doubt = new Doubt(id);
         unsettled.add(doubt);
         return doubt;
@@ -90,7 +90,7 @@ public final class UnknownOutcomes {
     }
 
     /** The cluster has answered. Loop thread. */
-    void onSettled(Doubt doubt) {
+    public void onSettled(Doubt doubt) {
         count(doubt, -1);
     }
 
@@ -100,12 +100,12 @@ public final class UnknownOutcomes {
     }
 
     /** Whether a command that was given up may still be applied. Loop thread. */
-    boolean mayApplyAny() {
+    public boolean mayApplyAny() {
         return undecided > 0;
     }
 
     /** Whether it may even be applied after a later chain has begun. Loop thread. */
-    boolean mayApplyUnchained() {
+    public boolean mayApplyUnchained() {
         return undecidedUnchained > 0;
     }
 
@@ -115,18 +115,13 @@ public final class UnknownOutcomes {
     }
 
     /** Loop thread. */
-    boolean hasUnsettled() {
+    public boolean hasUnsettled() {
         return !unsettled.isEmpty();
     }
 
-    /** The next one that the cluster is to be asked about, or null. Loop thread. */
-    public @Nullable Doubt next() {
-        return unsettled.poll();
-    }
-
-    /** It is the next one again. Loop thread. */
-    public void putBack(Doubt doubt) {
-        unsettled.addFirst(doubt);
+    /** The next one that the cluster is to be asked about, if it {@link #hasUnsettled}. Loop thread. */
+    public Doubt next() {
+        return unsettled.remove();
     }
 
     /** The cluster did not answer. Loop thread. */
@@ -137,8 +132,8 @@ public final class UnknownOutcomes {
     /** Nobody is asked any more. Loop thread. */
     void end() {
         isOver = true;
-        for (Doubt doubt = next(); doubt != null; doubt = next()) {
-            doubt.settle(new Outcome.Unknown(Reason.CLOSED));
+        while (hasUnsettled()) {
+            next().settle(new Outcome.Unknown(Reason.CLOSED));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.api.Reason;
-import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.lane.Sender;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.wire.ResultBlock;
@@ -53,7 +53,7 @@ public final class Answers implements LoopPart {
     /** Refuses a request that its sender repeats, later or in parts, so that it does not count as a failed call. */
     void putOff(Requester requester, Reason reason) {
         if (requester.kind == Requester.LOCAL) {
-            sender.onNotAppended(requester.correlationId, reason);
+            sender.onNotAppended(requester.correlationId, reason, false);
         } else {
             ReplyBatch batch = batchFor(requester);
             if (batch != null) {
@@ -67,7 +67,7 @@ public final class Answers implements LoopPart {
         if (verdict != QueueLimit.Verdict.SLOW_START || requester.ignoresSlowStart) {
             putOff(requester, verdict == QueueLimit.Verdict.SPLIT ? Reason.TOO_LARGE : Reason.BUSY);
         } else if (requester.kind == Requester.LOCAL) {
-            sender.onSlowStart(requester.correlationId);
+            sender.onNotAppended(requester.correlationId, Reason.BUSY, true);
         } else {
             ReplyBatch batch = batchFor(requester);
             if (batch != null) {

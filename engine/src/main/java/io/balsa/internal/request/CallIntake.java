@@ -4,7 +4,8 @@ import io.balsa.api.Reason;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Request;
-import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.lane.ReadLane;
+import io.balsa.internal.client.lane.Sender;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.request.QueueLimit.Verdict;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ public final class CallIntake implements LoopPart {
 
     private final PendingCalls calls;
     private final Sender sender;
+    private final ReadLane reads;
     private final Queries queries;
     private boolean forwardsReads;
 
@@ -35,6 +37,7 @@ public final class CallIntake implements LoopPart {
     public CallIntake(PendingCalls calls, Sender sender, Queries queries) {
         this.calls = calls;
         this.sender = sender;
+        this.reads = sender.reads();
         this.queries = queries;
     }
 
@@ -49,7 +52,7 @@ public final class CallIntake implements LoopPart {
         work += calls.take(nowNs, taker);
         while (!late.isEmpty() && (calls.find(late.peekLong()) == null || queries.hasTimeNow())) {
             Request read = calls.find(late.pollLong());
-            if (read != null && !calls.refuseIfLate(read)) {
+            if (read != null && !reads.refuseIfLate(read)) {
                 read(read);
             }
             work++;
@@ -58,7 +61,7 @@ public final class CallIntake implements LoopPart {
     }
 
     private boolean leavesQueue(@Nullable Request read) {
-        return read == null || calls.refuseIfLate(read) || offer(read);
+        return read == null || reads.refuseIfLate(read) || offer(read);
     }
 
     /** Gives up a queue that has grown, when it is empty. */
@@ -82,7 +85,7 @@ public final class CallIntake implements LoopPart {
             sender.add(request);
             return;
         }
-        calls.enqueue(request);
+        reads.addLocal(request);
         if (request.kind() == CallForms.QUERY) {
             query(request);
         } else if (late.isEmpty() && queries.hasTimeNow()) {
@@ -94,12 +97,12 @@ public final class CallIntake implements LoopPart {
 
     private void defer(Request request, LongArrayQueue queue) {
         queue.addLong(request.token());
-        calls.onDeferred(request);
+        reads.onDeferred();
     }
 
     private void read(Request request) {
         if (queries.isNewEnough(request.leastIndex(), request.ageNs())) {
-            request.onReadLocally();
+            reads.onReadLocally(request);
             queries.answerNow(requester.local(request.token()), request.buffer(), request.offset(), request.length());
         } else {
             query(request);
@@ -110,7 +113,7 @@ public final class CallIntake implements LoopPart {
         Request read = calls.find(token);
         if (read != null) {
             queries.onForwarded();
-            sender.forward(read);
+            reads.forward(read);
         }
     }
 
@@ -128,7 +131,7 @@ public final class CallIntake implements LoopPart {
             if (!forwardsReads) {
                 queries.onOffloaded();
             }
-            request.onReadLocally();
+            reads.onReadLocally(request);
             forward(request.token());
             return true;
         }
@@ -143,7 +146,7 @@ public final class CallIntake implements LoopPart {
                 request.offset(),
                 request.length());
         if (isAdded) {
-            request.onReadLocally();
+            reads.onReadLocally(request);
         } else if (!request.isBlocking()) {
             calls.notAppended(request, Reason.BUSY);
             return true;
@@ -153,6 +156,6 @@ public final class CallIntake implements LoopPart {
 
     /** A follower must apply all that the leader admits, and has only the rest of its time for reads. The leader divides its time between both. */
     private boolean isStarved(Request read) {
-        return verdict == Verdict.BUSY && calls.isDelayed(read) && queries.load.excessLagNs() > 0;
+        return verdict == Verdict.BUSY && reads.isDelayed(read) && queries.load.excessLagNs() > 0;
     }
 }

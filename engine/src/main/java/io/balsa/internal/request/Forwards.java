@@ -2,9 +2,9 @@ package io.balsa.internal.request;
 
 import io.balsa.api.Reason;
 import io.balsa.codec.RepliesDecoder;
-import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
-import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.lane.Sender;
+import io.balsa.internal.client.session.OwnSession;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.node.Counter;
 
@@ -112,7 +112,7 @@ public final class Forwards implements Sender.Listener, LoopPart {
         boolean stoodStill = nowNs - watchedAtNs > context.raftConfig().electionTimeoutNs();
         if (isOther || leader != 0 && (!wasLed || stoodStill)) {
             if (isOther) {
-                sender.cancelRetransmissions(epoch);
+                sender.cancelRepetitions(epoch);
                 sender.onOtherNode();
             }
             knownLeader = leader;

@@ -11,7 +11,7 @@ import io.balsa.codec.RequestsDecoder.RequestDecoder;
 import io.balsa.codec.SessionChange;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.Request;
-import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.lane.Sender;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Service;

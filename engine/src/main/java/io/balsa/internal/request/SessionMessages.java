@@ -2,8 +2,8 @@ package io.balsa.internal.request;
 
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.internal.client.OwnMessages;
-import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.SessionMessage;
+import io.balsa.internal.client.session.OwnSession;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Outbox;
 import io.balsa.internal.statemachine.Service;

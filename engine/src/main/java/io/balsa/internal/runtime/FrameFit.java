@@ -1,7 +1,7 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.config.LimitsConfig;
-import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.lane.Sender;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.request.ReplyBatch;
 

@@ -1,9 +1,10 @@
 package io.balsa.internal.runtime;
 
 import io.balsa.api.NodeStatus;
-import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
-import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.lane.Sender;
+import io.balsa.internal.client.session.OnDemandSession;
+import io.balsa.internal.client.session.OwnSession;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.core.Setup;
 import io.balsa.internal.core.Surroundings;
@@ -64,6 +65,7 @@ final class LoopParts {
     final Admission admission;
     final PendingCalls pendingCalls;
     final OwnSession session;
+    final Sender sender;
     final Resignation resignation;
     final Departure departure;
     final Clients clients;
@@ -103,8 +105,8 @@ final class LoopParts {
         admission = new Admission(raft.envelope(), counters, events);
         version = new ClusterVersion(context, service, admission.versions());
         pendingCalls = newPendingCalls(setup);
-        session = new OwnSession(pendingCalls, process);
-        Sender sender = new Sender(pendingCalls, session, raft.envelope(), process, setup.limits);
+        session = new OnDemandSession(pendingCalls, process);
+        sender = new Sender(pendingCalls, session, raft.envelope(), process, setup.limits);
         resignation = new Resignation(context);
         departure = new Departure(context, events, pendingCalls);
         clients = add(new Clients(context, service));

@@ -176,7 +176,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         }
         parts.router.histories.pollStopped(nowNs);
         upkeep += transport.poll(parts.router, limits.framesPerTurn()) + journal.poll(this);
-        pendingCalls.flush(nowNs);
+        parts.sender.flush(nowNs);
         statusBoard.answer();
         counters.add(Counter.TURNS, 1);
         return upkeep + transport.flush();
@@ -192,7 +192,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     /** Takes the calls of this process, and appends or forwards them. */
     private void propose(long nowNs) {
         int leader = raft.leaderId();
-        parts.session.poll(nowNs, leader == 0 ? 0 : parts.admission.versions().of(leader, raft));
+        parts.session.poll(nowNs, leader != 0 && parts.admission.versions().of(leader, raft) != 0);
         parts.messages.followSession();
         parts.proposals.proposeUpgrades();
         work += parts.messages.holdsOwnCalls(nowNs) ? 0 : parts.intake.take(nowNs);
@@ -272,7 +272,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         parts.messages.accompany(parts.answers);
         parts.answers.flush();
         upkeep += parts.messages.flush();
-        pendingCalls.flush(clock.nowNs());
+        parts.sender.flush(clock.nowNs());
         parts.stages.afterAnswering(parts.applier.appliedIndex());
     }
 
@@ -321,10 +321,11 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     /** In place of {@link #deliverTo}: this loop delivers outcomes and messages, in log order. */
     public void deliverInOrder(@Nullable MessageListener listener) {
-        parts.session.deliverInOrder(
+        pendingCalls.deliverInOrder(
                 parts.messages.own(),
                 listener,
-                parts.service.sessionConfig().messages().queueBytes());
+                parts.service.sessionConfig().messages().queueBytes(),
+                () -> parts.session.mayBeOpen() || parts.messages.own().session() != 0);
     }
 
     /** From now on this node measures its lag while it is a learner. Before the first turn. */
@@ -485,7 +486,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
 
     @Override
     public long dueInNs() {
-        return Math.min(raft.nextRoundNs(), pendingCalls.throttledNs());
+        return Math.min(raft.nextRoundNs(), parts.sender.throttledNs());
     }
 
     /** Whether a command or a read moved within the last moments; heartbeats and the upkeep of links do not count. */

@@ -236,9 +236,7 @@ class CallQueueTest {
             }
             for (Request request : fixture.take()) {
                 if (random.nextBoolean()) {
-                    request.onReadLocally();
                     fixture.calls.retry(request, false);
-                    request.onSent(1);
                 }
                 long token = request.token();
                 int generation = (int) (token >>> Integer.SIZE);

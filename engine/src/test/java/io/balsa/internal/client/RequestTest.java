@@ -3,12 +3,17 @@ package io.balsa.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.balsa.internal.client.Request.Event;
+import io.balsa.internal.client.Request.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestTest {
     @Test
@@ -17,23 +22,34 @@ class RequestTest {
         leader.queue.submit(1, "x");
         Request request = leader.queue.take().getFirst();
         leader.sender.add(request);
-        // As a bug would, this gives the command to a second leader.
-        request.onSentHere();
+        leader.sender.sendHere((_, _, _) -> true, leader.queue.nowNs);
 
-        assertThatIllegalStateException().isThrownBy(leader::send).withMessageContaining("in state HERE");
+        // As a bug would, this lets the command be applied under a second number.
+        assertThatIllegalStateException()
+                .isThrownBy(() -> leader.session.number(request))
+                .withMessageContaining("in state HERE");
 
         CallsFixture.end(leader.queue.calls, leader.queue.nowNs);
         assertThat(leader.queue.outcomes.told).containsExactly("1 unknown CLOSED");
     }
 
-    @Test
-    void theDiagramShowsEveryChangeOfStateButTheEnd() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../ARCHITECTURE.md")).stream()
-                        .map(String::strip)
-                        .filter(line -> line.matches("[A-Z_]+ --> .*")))
-                .containsExactlyInAnyOrderElementsOf(Stream.of(Event.values())
-                        .filter(event -> event.to != null && event != Event.END)
-                        .flatMap(event -> event.from.stream().map(from -> from + " --> " + event.to + ": " + event))
-                        .toList());
+    @ParameterizedTest
+    @ValueSource(strings = {"CommandLane", "ReadLane", "OtherLane"})
+    void theDiagramOfALaneShowsItsStates(String name) throws IOException, ClassNotFoundException {
+        Class<?> lane = Class.forName("io.balsa.internal.client.lane." + name);
+        List<String> states = Stream.of(State.class, lane.getSuperclass(), lane)
+                .flatMap(type -> Stream.of(type.getDeclaredFields()))
+                .filter(field -> field.getType() == State.class)
+                .map(field -> field.getName())
+                .toList();
+        String page = Files.readString(Path.of("../ARCHITECTURE.md"));
+        String diagram = page.substring(page.indexOf("**`" + name + "`**")).split("```", -1)[1];
+
+        assertThat(Pattern.compile("\\b[A-Z_]{4,}\\b")
+                        .matcher(diagram)
+                        .results()
+                        .map(MatchResult::group))
+                .hasSameElementsAs(states);
+        assertThat(states).hasSizeLessThanOrEqualTo(6);
     }
 }

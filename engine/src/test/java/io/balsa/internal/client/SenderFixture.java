@@ -14,6 +14,9 @@ import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.RequestsDecoder.RequestDecoder;
 import io.balsa.codec.SessionReplyEncoder;
 import io.balsa.config.LimitsConfig;
+import io.balsa.internal.client.lane.Sender;
+import io.balsa.internal.client.session.ClientSession;
+import io.balsa.internal.client.session.OwnSession;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
 import io.balsa.spi.Checksum;
@@ -26,6 +29,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link Sender} whose leader is the test. */
 final class SenderFixture implements FrameSink {
@@ -33,6 +37,7 @@ final class SenderFixture implements FrameSink {
     static final long PROCESS = 99;
 
     final CallsFixture queue;
+    final ClientSession client;
     final OwnSession session;
     final Sender sender;
     long epoch = 1;
@@ -55,8 +60,14 @@ final class SenderFixture implements FrameSink {
     }
 
     SenderFixture(LimitsConfig.Builder limits) {
+        this(limits, null);
+    }
+
+    /** @param terms null for a session without a timeout */
+    SenderFixture(LimitsConfig.Builder limits, @Nullable SessionTerms terms) {
         queue = new CallsFixture(limits);
-        session = new OwnSession(queue.calls, PROCESS);
+        client = new ClientSession(queue.calls, PROCESS, terms);
+        session = client.own;
         Envelope envelope = new Envelope(new NodeIdentity("test", 0, 1), 1);
         sender = new Sender(queue.calls, session, envelope, PROCESS, limits.build());
     }
@@ -74,7 +85,7 @@ final class SenderFixture implements FrameSink {
 
     Sent askForSession() {
         assertThat(session.isReady()).isFalse();
-        session.poll(queue.nowNs, RequestsDecoder.SCHEMA_VERSION);
+        session.poll(queue.nowNs, true);
         List<Sent> opening = send();
         assertThat(opening).extracting(Sent::kind).containsExactly(RequestKind.SESSION);
         return opening.getFirst();

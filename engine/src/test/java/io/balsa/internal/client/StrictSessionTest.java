@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.CapturedLog;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.codec.RequestKind;
-import io.balsa.codec.RequestsDecoder;
 import io.balsa.codec.SessionReplyDecoder;
 import io.balsa.internal.client.SenderFixture.Sent;
 import java.util.List;
@@ -18,7 +17,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rule 80: a leader of 0.9.0 opens sessions without the strict order in a log that was not migrated. */
 class StrictSessionTest {
-    private final SenderFixture link = new SenderFixture(CallsFixture.limits());
+    private static final long PAUSE_NS = 1_000 * CallsFixture.MS;
+
+    private SenderFixture link = new SenderFixture(CallsFixture.limits());
 
     enum Kind {
         PLAIN,
@@ -27,24 +28,23 @@ class StrictSessionTest {
     }
 
     private List<Sent> turn() {
-        link.session.poll(link.queue.nowNs, RequestsDecoder.SCHEMA_VERSION);
+        link.session.poll(link.queue.nowNs, true);
         return link.send();
     }
 
     @ParameterizedTest
     @EnumSource
     void suchASessionCountsAsARefusalAndIsAskedForAgain(Kind kind) {
-        if (kind != Kind.PLAIN) {
-            link.session.keepAlive(new SessionTerms(60_000, kind == Kind.KEPT ? null : new SessionCalls.Name(2, 7), 0));
-        }
+        SessionTerms terms = new SessionTerms(60_000, kind == Kind.KEPT ? null : new SessionCalls.Name(2, 7), 0);
+        link = new SenderFixture(CallsFixture.limits(), kind == Kind.PLAIN ? null : terms);
         try (CapturedLog log = new CapturedLog("io.balsa.client")) {
             link.grant(link.askForSession(), SESSION, false);
             assertThat(log.containing("the cluster's version is too old")).hasSize(1);
         }
-        link.queue.call(CallForms.SUBMIT, 1, "a", TIMEOUT_NS + OwnSession.LONG_PAUSE_NS);
+        link.queue.call(CallForms.SUBMIT, 1, "a", TIMEOUT_NS + PAUSE_NS);
         assertThat(turn()).isEmpty();
 
-        link.queue.nowNs += OwnSession.LONG_PAUSE_NS;
+        link.queue.nowNs += PAUSE_NS;
         link.openSession(SESSION + 1);
 
         assertThat(turn()).singleElement().extracting(Sent::session).isEqualTo(SESSION + 1);
@@ -53,11 +53,11 @@ class StrictSessionTest {
     /** A log without sessions has no rules for them yet, so its replies lack the field too. */
     @Test
     void aSessionThatIsGoneIsReplacedAtOnce() {
-        link.session.keepAlive(new SessionTerms(60_000, new SessionCalls.Name(2, 7), 0));
+        link = new SenderFixture(CallsFixture.limits(), new SessionTerms(60_000, new SessionCalls.Name(2, 7), 0));
         UnsafeBuffer nobody = new UnsafeBuffer(new byte[SessionReplyDecoder.orderedEncodingOffset()]);
         link.reply(link.askForSession(), ReplyStatus.APPLIED, 2, 0, nobody);
 
         assertThat(turn()).extracting(Sent::kind).containsExactly(RequestKind.SESSION);
-        assertThat(link.session.heardBefore()).isEqualTo(-1);
+        assertThat(link.client.heardBefore()).isEqualTo(-1);
     }
 }

@@ -210,7 +210,7 @@ class ThrottleTest {
                 }
             }
             queue.calls.sweep(queue.nowNs, true);
-            queue.calls.flush(queue.nowNs);
+            link.sender.flush(queue.nowNs);
             queue.nowNs += MS;
         }
     }

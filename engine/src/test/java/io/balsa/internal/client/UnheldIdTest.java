@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Reason;
 import io.balsa.codec.RequestKind;
-import io.balsa.codec.RequestsDecoder;
 import io.balsa.internal.client.SenderFixture.Sent;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,7 @@ class UnheldIdTest {
         link.queue.call(CallForms.SUBMIT, 1, "a", LONG_NS);
         for (int ms = 0; ms < 3_000 && !link.queue.calls.unknownOutcomes().hasUnsettled(); ms++) {
             link.queue.nowNs += MS;
-            link.session.poll(link.queue.nowNs, RequestsDecoder.SCHEMA_VERSION);
+            link.session.poll(link.queue.nowNs, true);
             link.queue.calls.sweep(link.queue.nowNs, true);
             link.send().forEach(request -> answer(request, isCommandRefused));
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.config.LimitsConfig;
-import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.lane.Sender;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.testing.MemoryJournal;

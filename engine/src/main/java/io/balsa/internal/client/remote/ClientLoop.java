@@ -4,14 +4,15 @@ import io.balsa.api.Reason;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.MessageTaker;
 import io.balsa.internal.client.OwnMessages;
-import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Request;
-import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.SessionCalls;
+import io.balsa.internal.client.lane.Sender;
 import io.balsa.internal.client.link.CurrentLink;
 import io.balsa.internal.client.link.Link;
 import io.balsa.internal.client.link.NodeLinks;
+import io.balsa.internal.client.session.ClientSession;
+import io.balsa.internal.client.session.OwnSession;
 import io.balsa.internal.eventloop.ClosingSteps;
 import io.balsa.internal.eventloop.Loop;
 import io.balsa.internal.wire.Envelope;
@@ -45,6 +46,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
     private final PendingCalls pendingCalls;
     private final NanoClock clock;
     private final ClientSettings.Times times;
+    private final ClientSession ownSession;
     private final OwnSession own;
     private final OwnMessages messages = new OwnMessages();
     private final Sender sender;
@@ -91,7 +93,8 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         this.framesPerTurn = settings.limits().framesPerTurn();
         Envelope envelope = new Envelope(new NodeIdentity(settings.clusterName(), settings.groupId(), 0), 0);
         addresses = new NodeAddresses(settings.addresses());
-        own = new OwnSession(pendingCalls, session);
+        ownSession = new ClientSession(pendingCalls, session, settings.kept());
+        own = ownSession.own;
         sender = new Sender(pendingCalls, own, envelope, session, settings.limits());
         SharedLinks shared = transport instanceof SharedLinks links ? links : SharedLinks.NONE;
         greeting = new Greeting(envelope, session, messages, new SeenLog(settings.losses()));
@@ -99,7 +102,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         this.transport = transport instanceof CurrentLink ofShard ? ofShard : ownLinks(transport, settings, session);
         ownLinks = this.transport instanceof NodeLinks links ? links : null;
         search = new LeaderSearch(addresses, shared, this::isReady);
-        followerReads = settings.readsFromFollowers() ? new FollowerReads(pendingCalls, own) : null;
+        followerReads = settings.readsFromFollowers() ? new FollowerReads(pendingCalls, ownSession) : null;
         connection =
                 new NodeConnection(this.transport, times.keepAliveNs(), search, greeting, sender, own, followerReads);
         watch = new FollowerWatch(envelope, greeting, connection.history, addresses, this.transport);
@@ -108,20 +111,21 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         taker = this::take;
         followerKinds = followerReads == null ? 0 : CallForms.QUERY | CallForms.READ;
         isOrderedWithoutListener = settings.isOrdered() && settings.messages() == null;
-        configureSession(settings);
+        if (settings.isOrdered()) {
+            deliverInOrder(settings.messages());
+        }
         checkFrames();
         connection.start(usedAtNs);
     }
 
-    private void configureSession(ClientSettings settings) {
-        if (settings.kept() != null) {
-            own.keepAlive(settings.kept());
-        }
-        if (settings.isOrdered()) {
-            ClientSettings.Messages wanted = settings.messages();
-            own.deliverInOrder(
-                    messages, wanted == null ? null : wanted.listener(), wanted == null ? 0 : wanted.queueBytes());
-        }
+    private void deliverInOrder(ClientSettings.@Nullable Messages wanted) {
+        pendingCalls.deliverInOrder(
+                messages,
+                wanted == null ? null : wanted.listener(),
+                wanted == null ? 0 : wanted.queueBytes(),
+                () -> ownSession.isClosing()
+                        ? own.isOpen() && messages.session() == own.id()
+                        : own.mayBeOpen() || messages.session() != 0);
     }
 
     private NodeLinks ownLinks(ClientTransport opened, ClientSettings settings, long clientId) {
@@ -135,7 +139,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
 
     /** Once calls are refused, this loop is quiet only after it has closed its session. Before the first turn. */
     public void closeSessionAtEnd() {
-        own.closeAtEnd();
+        ownSession.closeAtEnd();
     }
 
     private void take(Request request) {
@@ -165,14 +169,14 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
             return work + refuseAll(nowNs);
         }
         // Before any command of a new session leaves, the node hears that its messages are wanted.
-        if (!own.isClosing()) {
-            messages.follow(own.id(), own.heardBefore());
+        if (!ownSession.isClosing()) {
+            messages.follow(own.id(), ownSession.heardBefore());
         }
         messages.resumeIfRoom();
         work += connection.drive(nowNs);
         // After a pause the leader must answer again before it is sent the request to close the session.
-        if (!own.isCloseDue() || !connection.isAtLeader() || connection.takesRequests()) {
-            own.poll(nowNs, connection.version());
+        if (!ownSession.isCloseDue() || !connection.isAtLeader() || connection.takesRequests()) {
+            ownSession.poll(nowNs, connection.version() != 0);
         }
         work += takeCalls(nowNs);
         usedAtNs = fetches.isIdle() ? usedAtNs : nowNs;
@@ -188,7 +192,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         boolean hasLeader = connection.isAtLeader() || connection.staysWithFollower();
         pendingCalls.forms().feeds().onTurn(hasLeader, nowNs);
         work += pendingCalls.sweep(nowNs, hasLeader);
-        pendingCalls.flush(nowNs);
+        sender.flush(nowNs);
         return work;
     }
 
@@ -203,7 +207,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
         int work = transport.poll(incoming.at(nowNs), framesPerTurn);
         if (transport.use() instanceof Link.Use use) {
             // A longer timeout must leave time to keep the session alive at a new leader.
-            use.update(answerTimeoutNs(), own.isOpen() ? own.keepAliveIntervalNs() : Long.MAX_VALUE);
+            use.update(answerTimeoutNs(), own.isOpen() ? ownSession.keepAliveIntervalNs() : Long.MAX_VALUE);
         }
         if (watch.isReplaced(connection.isAtLeader(), search.nodeId(), search.term(), nowNs)) {
             transport.onReplaced();
@@ -244,29 +248,36 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
                 && !pendingCalls.isClosed()
                 && !own.hasWork()
                 && (messages.session() == 0 || isOrderedWithoutListener)
-                && own.keepAliveIntervalNs() > 2 * answerTimeoutNs();
+                && ownSession.keepAliveIntervalNs() > 2 * answerTimeoutNs();
     }
 
     @Override
     public long idleNs() {
         if (!connection.isOpen() && ownLinks != null) {
-            return Math.max(0, Math.min(pendingCalls.idleNs(turnedAtNs), connection.connectingIdleNs()));
+            return Math.max(0, Math.min(callsIdleNs(turnedAtNs), connection.connectingIdleNs()));
         }
         if (!fetches.isIdle() || (own.hasWork() && pendingCalls.isQuiet())) {
             return 0;
         }
-        long callsNs = Math.min(pendingCalls.idleNs(turnedAtNs), pendingCalls.isQuiet() ? Long.MAX_VALUE : WAITING_NS);
-        long sessionNs = own.hasWork() ? WAITING_NS / 2 : own.untilKeepAliveNs();
+        long callsNs = Math.min(callsIdleNs(turnedAtNs), pendingCalls.isQuiet() ? Long.MAX_VALUE : WAITING_NS);
+        long sessionNs = own.hasWork() ? WAITING_NS / 2 : ownSession.untilKeepAliveNs();
         long linksNs = Math.min(connection.idleNs(), ownLinks == null ? Long.MAX_VALUE : ownLinks.idleNs());
         long listenerNs = messages.isPaused() ? PAUSED_NS : Long.MAX_VALUE;
         return Math.max(0, Math.min(Math.min(callsNs, listenerNs), Math.min(linksNs, sessionNs)));
+    }
+
+    /** Until the next deadline or the end of a pause; 0 or less if a call waits for anything but its answer or its completer. */
+    public long callsIdleNs(long nowNs) {
+        return Math.min(pendingCalls.idleNs(nowNs), sender.throttledNs());
     }
 
     private int refuseAll(long nowNs) {
         fetches.close();
         pendingCalls.forms().feeds().source().onDeleted();
         pendingCalls.forms().session().fail("the group has been deleted");
-        return pendingCalls.refuseAll(Reason.GROUP_DELETED, nowNs);
+        int calls = pendingCalls.refuseAll(Reason.GROUP_DELETED, nowNs);
+        sender.flush(nowNs);
+        return calls;
     }
 
     /** Whether a host has reported that. Every call then ends at once. */
@@ -276,7 +287,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
 
     /** Whether it needs turns even while it {@linkplain #isIdle is idle}, to keep its session alive or to receive messages. */
     public boolean needsConnection() {
-        return !isGroupDeleted() && (own.isKeptAlive() || messages.session() != 0);
+        return !isGroupDeleted() && (ownSession.isKeptAlive() || messages.session() != 0);
     }
 
     /** Whether it keeps pages for a feed's reader. A turn drops them once they have been unused for {@code PagesAhead.KEEP_NS}. */
@@ -305,9 +316,9 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
     }
 
     private int send(long nowNs) {
-        sender.limitCalls(connection.maxCommandLength());
+        pendingCalls.limitCalls(connection.maxCommandLength());
         if (connection.takesRequests()) {
-            sender.limitKinds(-1, connection.takesReads() ? CallForms.READ : 0);
+            sender.limitKinds(CallForms.ALL, connection.takesReads() ? CallForms.READ : 0);
             sender.limitBatches(connection.maxBatchLength());
             probeForLosses(nowNs);
         } else if (followerKinds != 0 && connection.takesReads()) {
@@ -336,7 +347,7 @@ public final class ClientLoop implements Loop, NodeLinks.OtherNodes {
 
     @Override
     public boolean isQuiet() {
-        return pendingCalls.isQuiet() && (isGroupDeleted() || !own.isCloseDue());
+        return pendingCalls.isQuiet() && (isGroupDeleted() || !ownSession.isCloseDue());
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.balsa.internal.client.remote;
 
-import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Request;
+import io.balsa.internal.client.session.ClientSession;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,11 +17,11 @@ final class FollowerReads {
     private static final long AVOID_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final PendingCalls calls;
-    private final OwnSession session;
+    private final ClientSession session;
     private boolean needsLeader;
     private long neededUntilNs;
 
-    FollowerReads(PendingCalls calls, OwnSession session) {
+    FollowerReads(PendingCalls calls, ClientSession session) {
         this.calls = calls;
         this.session = session;
     }
@@ -44,7 +44,7 @@ final class FollowerReads {
     }
 
     boolean needsLeader(long nowNs) {
-        if (session.isKeptAlive() || session.hasWork() || session.isCloseDue()) {
+        if (session.isKeptAlive() || session.own.hasWork() || session.isCloseDue()) {
             onLeaderCall(nowNs);
         } else if (needsLeader && nowNs - neededUntilNs >= 0) {
             needsLeader = hasLeaderCall();

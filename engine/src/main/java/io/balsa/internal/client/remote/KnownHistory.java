@@ -1,10 +1,10 @@
 package io.balsa.internal.client.remote;
 
 import io.balsa.codec.WelcomeDecoder;
-import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.Request;
-import io.balsa.internal.client.Sender;
 import io.balsa.internal.client.SessionCalls;
+import io.balsa.internal.client.lane.Sender;
+import io.balsa.internal.client.session.OwnSession;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.membership.Survivor.Entry;

@@ -2,11 +2,11 @@ package io.balsa.internal.client.remote;
 
 import io.balsa.api.Reason;
 import io.balsa.codec.WelcomeDecoder;
-import io.balsa.internal.client.OwnSession;
 import io.balsa.internal.client.Request;
-import io.balsa.internal.client.Sender;
+import io.balsa.internal.client.lane.Sender;
 import io.balsa.internal.client.link.CurrentLink;
 import io.balsa.internal.client.link.Link;
+import io.balsa.internal.client.session.OwnSession;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.spi.Backoff;
 import java.util.concurrent.TimeUnit;

@@ -139,7 +139,7 @@ final class GroupClient extends RunQueue.Item implements ClientHandle, Wakeup {
 
     /** Many clients that polled every millisecond for a slow host would take its processors. */
     private long tickNs(long nowNs) {
-        long longestNs = Math.min(idleTickNs, calls.idleNs(nowNs));
+        long longestNs = Math.min(idleTickNs, loop.callsIdleNs(nowNs));
         return Math.max(TICK_NS, Math.min((nowNs - waitingSinceNs) / LATENESS_DIVISOR, longestNs));
     }
 

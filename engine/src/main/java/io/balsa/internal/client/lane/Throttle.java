@@ -1,19 +1,18 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.lane;
 
+import io.balsa.internal.client.Request;
 import io.balsa.internal.eventloop.QueueDelay;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one kind of this process's calls back while the cluster is busy (Rule 90). The long queue stands here, where a refusal is certain and
+ * Limits the calls that a lane has in flight while the cluster is busy (Rule 90). The long queue stands here, where a refusal is certain and
  * costs the cluster nothing. Its {@link Backlog} decides which calls would be too late.
  *
  * <p>There is no limit until a node answers {@code BUSY}. The <em>window</em> is then what that node had admitted, and grows with each result, the
  * faster the longer nothing is refused. Loop thread.
  */
 final class Throttle {
-    /** Commands of the session, commands without one, and reads. */
-    static final int SLOTS = 3;
-
     private static final long MIN_PAUSE_NS = 1_000_000;
     private static final long MAX_PAUSE_NS = 64_000_000;
     private static final double UNLIMITED = 1e18;
@@ -47,6 +46,9 @@ final class Throttle {
 
     private static final int RESULTS_AVERAGED = 4;
 
+    /** Tells when the present turn began. */
+    private final NanoClock turn;
+
     private final Backlog backlog = new Backlog();
 
     /** The length of recent results, which queue on the way back. */
@@ -58,20 +60,23 @@ final class Throttle {
     /** The shortest time in which the present node has refused a request; negative before the first. Longer ones have queued on the way. */
     private long refusalNs = -1;
 
-    /** The requests without an outcome, oldest first. */
-    private @Nullable Request first;
-
-    private @Nullable Request last;
-
-    /** No earlier request waits to be sent; null if none does. */
-    private @Nullable Request cursor;
-
     /** The request whose round trip is timed, or else the last that left in this turn. */
     private @Nullable Request timed;
 
     private long open;
     private long openBytes;
     private long inFlight;
+
+    /** Calls in the frame that is being filled. */
+    long framed;
+
+    /** Calls that came before a burst filled the path. They leave regardless, until a reply shows what the path takes. */
+    private long early;
+
+    // The lane's place among the requests of all lanes, and for how many more calls it keeps that.
+    long place;
+    long share;
+
     // In the present round trip, and in the last.
     private long mostInFlight;
     private long lastMostInFlight;
@@ -82,76 +87,52 @@ final class Throttle {
     private double window = UNLIMITED;
     private double growth = MIN_GROWTH;
     private double growsFasterAt;
-    private boolean isPaused;
+
+    /** 0 after a result. */
     private long pauseNs;
+
     private long pausedAtNs;
-    private long nowNs;
 
-    Throttle(long nowNs) {
-        this.nowNs = nowNs;
-        pacedUntilNs = nowNs;
+    Throttle(NanoClock turn) {
+        this.turn = turn;
+        pacedUntilNs = turn.nanoTime();
     }
 
-    /** Which throttle the calls of a kind have; negative for none. */
-    static int slotOf(int kind) {
-        return switch (kind) {
-            case CallKinds.SUBMIT, CallKinds.RESERVED -> 0;
-            case CallKinds.PLAIN -> 1;
-            case CallKinds.QUERY, CallKinds.READ -> 2;
-            default -> -1;
-        };
-    }
-
-    void onTurn(long turnNs) {
-        nowNs = turnNs;
-        isPaused &= nowNs - pausedAtNs < pauseNs;
-    }
-
-    /** @param before null for the end */
-    void add(Request request, @Nullable Request before) {
-        Request earlier = before == null ? last : before.previousOfKind;
-        link(earlier, request);
-        link(request, before);
-        cursor = cursor == before ? request : cursor;
+    void add(Request request) {
         open += request.count();
         openBytes += request.size();
-        request.throttle = this;
         if (isPathFull(open - request.count())) {
+            early = isLimiting() ? early : open - request.count() - inFlight;
             onBacklog();
         }
     }
 
     void remove(Request request) {
-        cursor = cursor == request ? request.nextOfKind : cursor;
-        link(request.previousOfKind, request.nextOfKind);
         open -= request.count();
         openBytes -= request.size();
-        window = first == null ? UNLIMITED : window;
+        window = open == 0 ? UNLIMITED : window;
     }
 
-    private void link(@Nullable Request earlier, @Nullable Request later) {
-        if (earlier == null) {
-            first = later;
-        } else {
-            earlier.nextOfKind = later;
-        }
-        if (later == null) {
-            last = earlier;
-        } else {
-            later.previousOfKind = earlier;
-        }
+    private long nowNs() {
+        return turn.nanoTime();
+    }
+
+    long inFlight() {
+        return inFlight;
     }
 
     void onSent(Request request) {
         if (inFlight == 0) {
-            path.onProgress(nowNs);
+            path.onProgress(nowNs());
         }
         inFlight += request.count();
-        request.sentAtNs = nowNs;
+        share -= request.count();
+        framed = 0;
+        request.sentAtNs = nowNs();
         timed = path.isTiming() ? timed : request;
         mostInFlight = Math.max(mostInFlight, inFlight);
         if (hasWindow()) {
-            pacedUntilNs = nowNs + pacedNs(request.count());
+            pacedUntilNs = nowNs() + pacedNs(request.count());
         }
     }
 
@@ -161,43 +142,40 @@ final class Throttle {
             return 0;
         }
         double perRound = (PACE + growth) * Math.max(Math.max(1, window), lastMostInFlight);
-        long aheadNs = inFlight == 0 ? 0 : Math.clamp(pacedUntilNs - nowNs, 0, path.roundNs());
+        long aheadNs = inFlight == 0 ? 0 : Math.clamp(pacedUntilNs - nowNs(), 0, path.roundNs());
         return aheadNs + (long) (calls * path.roundNs() / perRound);
     }
 
     /** It is in flight no longer. */
     void onReturned(Request request) {
         inFlight -= request.count();
-        if (nowNs - request.deadlineNs() >= 0) {
+        early = 0;
+        if (nowNs() - request.deadlineNs() >= 0) {
             backlog.onExpired(request.sentAtNs - request.calledAtNs(), request.deadlineNs() - request.sentAtNs);
         }
         if (request == timed) {
             timed = sentWith(request);
             if (timed == null) {
-                path.abandon(nowNs);
+                path.abandon(nowNs());
             }
         }
     }
 
     /** A node refuses the last of those that left together, so an earlier one that is still in flight is timed instead. */
     private static @Nullable Request sentWith(Request request) {
-        Request earlier = request.previousOfKind;
+        Request earlier = request.previousInLane;
         while (earlier != null && earlier.sentAtNs == request.sentAtNs) {
-            if (earlier.state().isInFlight()) {
+            if (earlier.state.isInFlight()) {
                 return earlier;
             }
-            earlier = earlier.previousOfKind;
+            earlier = earlier.previousInLane;
         }
         return null;
     }
 
-    /** Whether requests leave by {@link #next}, and not as they come. */
+    /** Whether requests leave only as far as there is room, and not as they come. */
     boolean isLimiting() {
         return backlog.exists() || hasWindow();
-    }
-
-    boolean isBacklogged() {
-        return backlog.exists();
     }
 
     boolean isOverloadLasting() {
@@ -209,18 +187,21 @@ final class Throttle {
         return backlog.hasHeldBackSince(request.calledAtNs() + request.timeoutNs() / 4);
     }
 
-    boolean hasWindow() {
+    private boolean hasWindow() {
         return window < UNLIMITED;
     }
 
     boolean isPaused() {
-        return isPaused;
+        return pauseNs > 0 && nowNs() - pausedAtNs < pauseNs;
     }
 
-    /** Until a pause ends, or the pace allows more; {@link Long#MAX_VALUE} if only a result can make room. */
+    /** Until a pause ends, or the pace allows more; {@link Long#MAX_VALUE} if no call waits, or only a result can make room. */
     long idleNs() {
-        if (isPaused) {
-            return pauseNs - (nowNs - pausedAtNs);
+        if (!backlog.exists()) {
+            return Long.MAX_VALUE;
+        }
+        if (isPaused()) {
+            return pauseNs - (nowNs() - pausedAtNs);
         }
         return pacedNs(0) > BURST_NS ? pacedNs(0) - BURST_NS : Long.MAX_VALUE;
     }
@@ -230,7 +211,7 @@ final class Throttle {
         if (calls <= window && path.hasQueue() && isPathFull(calls)) {
             cutWindow(calls);
         }
-        boolean hasRoom = !isPaused
+        boolean hasRoom = !isPaused()
                 && calls <= window
                 && !isPathFull(calls)
                 && pacedNs(Math.max(0, calls - inFlight)) <= BURST_NS;
@@ -242,58 +223,46 @@ final class Throttle {
 
     private boolean isPathFull(long calls) {
         long bytes = bytesOf(calls);
-        return bytes > FEW_BYTES && path.excessNs(bytes, nowNs) > LINK_DELAY_NS;
+        return bytes > FEW_BYTES && path.excessNs(bytes, nowNs()) > LINK_DELAY_NS;
     }
 
     private long bytesOf(long calls) {
         return calls * (CALL_BYTES + openBytes / Math.max(1, open) + resultBytes);
     }
 
+    /** Whether another request may follow those that have left. */
     boolean hasRoom() {
-        return hasRoomAfter(inFlight);
-    }
-
-    /** The oldest request that waits to be sent, if it may follow those in flight and so many more calls. It is returned once. */
-    @Nullable
-    Request next(long leaving) {
-        while (cursor != null && hasRoomAfter(inFlight + leaving)) {
-            Request request = cursor;
-            cursor = request.nextOfKind;
-            if (request.isUnsent()) {
-                return request;
-            }
-        }
-        return null;
-    }
-
-    /** Whether a batch outside a chain may be waiting to be sent again, which later ones should not overtake. */
-    boolean mayHoldAdmitted() {
-        return isLimiting() && cursor != null && cursor.stage() != Request.Stage.WAITING && !cursor.isChained();
-    }
-
-    /** Any request may have to be sent again. */
-    void rewind() {
-        cursor = first;
+        return hasRoomAfter(Math.max(0, inFlight + framed - early));
     }
 
     /** Calls wait here, because a node or a link has no room for them. */
     void onBacklog() {
         if (open > inFlight) {
-            backlog.begin(nowNs);
+            backlog.begin(nowNs());
         }
     }
 
-    /** A node has refused a request, which waits here again. @param admitted calls in flight that it has not refused */
-    void onBusy(Request refused, long admitted) {
-        long tookNs = Math.max(0, nowNs - refused.sentAtNs);
+    /**
+     * A node has refused a request, which waits here again.
+     *
+     * @param admitted calls in flight that it has not refused
+     * @param isSlowStart whether the node has room, and will admit twice as many calls in each round
+     */
+    void onBusy(Request refused, long admitted, boolean isSlowStart) {
+        long tookNs = Math.max(0, nowNs() - refused.sentAtNs);
         refusalNs = refusalNs < 0 ? tookNs : Math.min(refusalNs, tookNs);
         // Results overtake the queue if that stands at the followers. The calls on their way to a distant node need
         // room anyway.
         cutWindow(Math.max(admitted, backlog.callsIn(refusalNs())));
-        if (!isPaused) {
+        if (!isPaused()) {
             pause(2 * pauseNs);
         }
         onBacklog();
+        if (isSlowStart) {
+            // Over a long way the window is paced, and the node has several rounds in each of this process.
+            growth = refusalNs > BURST_NS ? MAX_GROWTH : Math.max(growth, GROWTH_IN_SLOW_START);
+            growsFasterAt = UNLIMITED;
+        }
     }
 
     private void cutWindow(long calls) {
@@ -305,17 +274,6 @@ final class Throttle {
         growsFasterAt = (1 + growth) * window;
     }
 
-    void onBusy(Request refused) {
-        onBusy(refused, inFlight);
-    }
-
-    /** After {@link #onBusy}. The node has room, and will admit twice as many calls in each round. */
-    void onSlowStart() {
-        // Over a long way the window is paced, and the node has several rounds in each of this process.
-        growth = refusalNs > BURST_NS ? MAX_GROWTH : Math.max(growth, GROWTH_IN_SLOW_START);
-        growsFasterAt = UNLIMITED;
-    }
-
     /** How long a refusal takes to arrive; 0 before the first. */
     long refusalNs() {
         return Math.clamp(refusalNs, 0, path.baseNs());
@@ -325,7 +283,7 @@ final class Throttle {
     void onOtherNode() {
         refusalNs = -1;
         path = new QueueDelay(LINK_DELAY_NS, HOPED_NS_PER_BYTE);
-        path.onProgress(nowNs);
+        path.onProgress(nowNs());
         timed = null;
         backlog.onOtherNode();
     }
@@ -344,8 +302,7 @@ final class Throttle {
     }
 
     private void pause(long ns) {
-        isPaused = true;
-        pausedAtNs = nowNs;
+        pausedAtNs = nowNs();
         pauseNs = Math.clamp(ns, MIN_PAUSE_NS, MAX_PAUSE_NS);
     }
 
@@ -359,32 +316,36 @@ final class Throttle {
             growth = Math.min(MAX_GROWTH, 2 * growth);
             growsFasterAt = (1 + growth) * window;
         }
-        isPaused = false;
         pauseNs = 0;
-        path.onProgress(nowNs);
+        path.onProgress(nowNs());
         if (request == timed && path.isTiming() && calls == request.unanswered()) {
-            path.countFollowing(bytesOf(mostInFlight), nowNs);
-            path.end(nowNs);
+            path.countFollowing(bytesOf(mostInFlight), nowNs());
+            path.end(nowNs());
             timed = null;
             backlog.onRound();
             lastMostInFlight = mostInFlight;
             mostInFlight = inFlight - calls;
             window = open > inFlight || backlog.exists() || backlog.isLasting() ? window : UNLIMITED;
         }
-        backlog.onResults(request.timeoutNs(), calls, nowNs);
+        backlog.onResults(request.timeoutNs(), calls, nowNs());
     }
 
-    /** Whether a request that could leave now is to be refused instead, because its answer might come too late. The caller then ends it. */
-    boolean refusesAsLate(Request request) {
+    /**
+     * Whether a request that could leave now is to be refused instead, because its answer might come too late. The caller then ends it.
+     *
+     * @param last the newest request of the lane
+     * @param callsBefore as {@code Lane.callsBefore}
+     */
+    boolean refusesAsLate(Request request, Request last, long callsBefore) {
         boolean hasLongResults = resultBytes > FEW_BYTES;
         // A node returns a batch of long results to be split, when the backlog that delayed it may have ended.
         boolean hasWaited = backlog.exists() || (hasLongResults && hasDelayed(request));
         // A link that takes nothing and brings nothing is no sign of load.
-        if (last == null || !hasWaited || request.mayApply() || !(hasWindow() || backlog.hasBeenServed())) {
+        if (!hasWaited || request.mayApply() || !(hasWindow() || backlog.hasBeenServed())) {
             return false;
         }
-        long roundNs = Math.max(path.roundNs(), path.hasQueue() ? path.predictNs(bytesOf(inFlight), nowNs) : 0);
-        long ahead = hasLongResults ? callsBefore(request) : inFlight;
+        long roundNs = Math.max(path.roundNs(), path.hasQueue() ? path.predictNs(bytesOf(inFlight), nowNs()) : 0);
+        long ahead = hasLongResults ? Math.max(inFlight, callsBefore) : inFlight;
         if (hasLongResults) {
             // Long results come one after another, and so short a queue of them does not show as one.
             long unseenNs = 2 * path.roundNs() + LINK_DELAY_NS;
@@ -393,9 +354,9 @@ final class Throttle {
         // Refusals time no round. The longer they go on, the longer the queue that an admitted call would find.
         roundNs = Math.max(roundNs, 2 * pauseNs);
         long timeoutNs = request.timeoutNs();
-        long leftNs = request.deadlineNs() - nowNs;
+        long leftNs = request.deadlineNs() - nowNs();
         // A newer call with a shorter timeout says nothing about the time for all.
-        long newestLeftNs = last.deadlineNs() - nowNs >= leftNs ? last.deadlineNs() - nowNs : timeoutNs;
+        long newestLeftNs = last.deadlineNs() - nowNs() >= leftNs ? last.deadlineNs() - nowNs() : timeoutNs;
         long spareNs = newestLeftNs - backlog.waitNs(open);
         long responseNs = backlog.responseNs(timeoutNs, roundNs, ahead);
         long marginNs = backlog.marginNs(timeoutNs, request.isChained(), spareNs, newestLeftNs - leftNs, responseNs);
@@ -403,24 +364,17 @@ final class Throttle {
         boolean isShed = !request.isChained() && backlog.isTooLong(timeoutNs, open);
         boolean isLate = isShed || leftNs <= marginNs;
         if (isLate) {
-            backlog.onMissed(timeoutNs, nowNs);
+            backlog.onMissed(timeoutNs, nowNs());
         }
         return isLate;
-    }
-
-    /** Those in flight. In a chain, also those that leave in the same frame. */
-    private long callsBefore(Request request) {
-        return request.isChained() && first != null && first.isChained()
-                ? Math.max(inFlight, request.number() - first.number())
-                : inFlight;
     }
 
     /** At the end of a turn. @return the timeout below which new calls are to be refused at once; 0 for none */
     long afterSending() {
         if (timed != null && !path.isTiming()) {
             long bytes = bytesOf(inFlight);
-            path.begin(nowNs, bytes, inFlight <= 2L * timed.count() || bytes <= 2 * FEW_BYTES);
+            path.begin(nowNs(), bytes, inFlight <= 2L * timed.count() || bytes <= 2 * FEW_BYTES);
         }
-        return backlog.afterSending(open, open == inFlight, nowNs);
+        return backlog.afterSending(open, open == inFlight, nowNs());
     }
 }

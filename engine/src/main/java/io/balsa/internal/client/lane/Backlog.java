@@ -1,4 +1,6 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.lane;
+
+import io.balsa.internal.client.PendingCalls;
 
 /**
  * Judges the calls that a {@link Throttle} holds back by their deadlines (Rule 90). A call is not sent if its answer would come too late.
@@ -7,9 +9,6 @@ package io.balsa.internal.client;
  * if those before them would take half of their time. A burst, a failover or a pause never gets that far. Loop thread.
  */
 final class Backlog {
-    /** A longer time without a result is an outage, which says nothing about the capacity. So is an eighth of a shorter timeout. */
-    static final long LONGEST_GAP_NS = 250_000_000;
-
     /** The rate of results is that of about so long. */
     private static final long RATE_OVER_NS = 1_000_000_000;
 
@@ -74,7 +73,8 @@ final class Backlog {
 
     void onResults(long timeoutNs, int calls, long nowNs) {
         if (exists) {
-            long gapNs = Math.min(nowNs - servedAtNs, Math.min(LONGEST_GAP_NS, timeoutNs / 8));
+            // An outage says nothing about the capacity. Neither does a gap of an eighth of a short timeout.
+            long gapNs = Math.min(nowNs - servedAtNs, Math.min(PendingCalls.OUTAGE_NS, timeoutNs / 8));
             double kept = 1 - (double) gapNs / RATE_OVER_NS;
             servedAtNs = nowNs;
             servedNs += gapNs;

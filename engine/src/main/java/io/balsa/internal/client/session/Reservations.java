@@ -1,8 +1,11 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.session;
 
 import io.balsa.api.CommandId;
 import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
+import io.balsa.internal.client.CallKinds;
+import io.balsa.internal.client.PendingCalls;
+import io.balsa.internal.client.Request;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,10 +33,9 @@ final class Reservations {
     /** Oldest first. Also used ones, whose commands may wait behind those that they hold up. */
     private final ArrayDeque<Reservation> toHold = new ArrayDeque<>();
 
-    private final RequestWindow holds = new RequestWindow();
+    private final RequestWindow holds;
     private final PendingCalls calls;
-    private final OwnSession session;
-    private long pausedUntilNs;
+    private final SessionRequester requester;
     private boolean areHoldsRefused;
 
     /** Whether the leader has refused a command for lack of room, and has applied none since. */
@@ -43,10 +45,10 @@ final class Reservations {
 
     private record Reservation(CommandId id, long reservedAtNs, long untilNs) {}
 
-    Reservations(PendingCalls calls, OwnSession session) {
-        this.calls = calls;
-        this.session = session;
-        this.pausedUntilNs = session.nowNs();
+    Reservations(SessionRequester requester) {
+        this.requester = requester;
+        this.calls = requester.calls;
+        this.holds = new RequestWindow(requester);
     }
 
     private static int compareDeadlines(Reservation one, Reservation other) {
@@ -54,9 +56,10 @@ final class Reservations {
         return Long.signum(difference == 0 ? one.id().number() - other.id().number() : difference);
     }
 
-    CommandId add(long sessionId, int check, long untilNs) {
+    CommandId add(long sessionId, int check, long timeoutNs) {
         CommandId id = new CommandId(sessionId, calls.numbers().take(1), check);
-        Reservation reservation = new Reservation(id, session.nowNs(), untilNs);
+        Reservation reservation =
+                new Reservation(id, requester.nowNs, PendingCalls.deadlineNs(requester.nowNs, timeoutNs));
         byNumber.put(id.number(), reservation);
         byDeadline.add(reservation);
         toHold.add(reservation);
@@ -64,10 +67,10 @@ final class Reservations {
     }
 
     /** Makes a {@link CallKinds#RESERVED} a command with its number. @return false when that is not reserved, or no longer */
-    boolean use(Request request, long nowNs) {
+    boolean use(Request request) {
         Reservation reservation = byNumber.get(request.argument(1));
         if (reservation == null
-                || nowNs - reservation.untilNs() >= 0
+                || requester.nowNs - reservation.untilNs() >= 0
                 || Request.sessionArgument(reservation.id()) != request.argument(0)) {
             return false;
         }
@@ -79,20 +82,17 @@ final class Reservations {
     }
 
     /** Once a turn. */
-    void poll(long nowNs, boolean hasLeader) {
+    void poll(boolean hasLeader) {
+        long nowNs = requester.nowNs;
         while (!byDeadline.isEmpty() && nowNs - byDeadline.first().untilNs() >= 0) {
             expire(byDeadline.first());
         }
-        boolean mayAsk = hasLeader && nowNs - pausedUntilNs >= 0 && !calls.isClosed();
         while (!toHold.isEmpty()) {
             CommandId id = toHold.element().id();
             if (!calls.numbers().isOpen(id.number())) {
                 toHold.remove();
-            } else if (mayAsk && needsHold(toHold.element(), nowNs) && holds.hasRoom(calls.queue())) {
-                holds.onSent();
-                session.askWithBackOff(
-                        SessionCalls.encode(SessionChange.HOLD, id.session(), id.number(), id.check(), 0),
-                        new Hold(toHold.remove()));
+            } else if (hasLeader && needsHold(toHold.element(), nowNs) && holds.hasRoom()) {
+                holds.ask(SessionChange.HOLD, id, new Hold(toHold.remove()));
             } else {
                 return;
             }
@@ -106,7 +106,8 @@ final class Reservations {
     }
 
     /** The leader has no room for a command of this session. */
-    void onBusy(long nowNs) {
+    void onBusy() {
+        long nowNs = requester.nowNs;
         Reservation oldest = byNumber.get(calls.numbers().lowest());
         if (oldest == null || !areHoldsRefused) {
             return;
@@ -121,17 +122,7 @@ final class Reservations {
     /** A command of this session was applied. */
     void onApplied() {
         isStalled = false;
-        endLongPause();
-    }
-
-    private void endLongPause() {
-        if (holds.forgetLosses()) {
-            pausedUntilNs = session.nowNs();
-        }
-    }
-
-    private void pause(long ns) {
-        pausedUntilNs = session.nowNs() + Math.max(ns, pausedUntilNs - session.nowNs());
+        holds.forgetLosses();
     }
 
     private boolean needsHold(Reservation reservation, long nowNs) {
@@ -144,9 +135,8 @@ final class Reservations {
     }
 
     /** Handles the reply to a request for a hold. */
-    private final class Hold implements OwnSession.Repeatable {
+    private final class Hold implements SessionRequester.Repeatable {
         private final Reservation reservation;
-        private final int losses = holds.losses();
 
         Hold(Reservation reservation) {
             this.reservation = reservation;
@@ -154,8 +144,6 @@ final class Reservations {
 
         @Override
         public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
-            holds.onAnswered();
-            endLongPause();
             areHoldsRefused = false;
             if (length > 0 && result.getByte(offset) != 0) {
                 calls.numbers().close(reservation.id().number(), 1);
@@ -164,19 +152,10 @@ final class Reservations {
 
         @Override
         public void onNotAppended(long correlationId, Reason reason) {
-            holds.onFailed();
             toHold.addFirst(reservation);
-            boolean isLasting = reason == Reason.FAILED || OwnSession.isDenial(reason);
+            boolean isLasting = reason == Reason.FAILED || SessionRequester.isDenial(reason);
             areHoldsRefused |= reason == Reason.FAILED;
-            pause(isLasting ? OwnSession.LONG_PAUSE_NS : OwnSession.PAUSE_NS);
-        }
-
-        @Override
-        public void onUnknown(long correlationId, Reason reason) {
-            onNotAppended(correlationId, reason);
-            if (reason == Reason.LEADER_LOST) {
-                pause(holds.onLeaderLost(losses));
-            }
+            holds.pause(isLasting ? SessionRequester.LONG_PAUSE_NS : SessionRequester.PAUSE_NS);
         }
     }
 }

@@ -1,9 +1,10 @@
-package io.balsa.internal.client;
+package io.balsa.internal.client.lane;
 
 import io.balsa.codec.CommandOrder;
 import io.balsa.codec.RequestKind;
 import io.balsa.codec.RequestsEncoder;
 import io.balsa.codec.RequestsEncoder.RequestEncoder;
+import io.balsa.internal.client.Request;
 import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FrameSink;
@@ -24,7 +25,6 @@ final class RequestFrame {
     private final RequestsEncoder encoder = new RequestsEncoder();
     private @Nullable RequestEncoder group;
     private int usualLength;
-    private int emptyLength;
 
     RequestFrame(Envelope envelope, BufferPool pool) {
         this.pool = pool;
@@ -45,12 +45,11 @@ final class RequestFrame {
         encoder.wrap(frame, Envelope.LENGTH).roundTripUs(Math.clamp(roundTripNs / NS_PER_US, 0, Integer.MAX_VALUE));
         encoder.limit(Envelope.LENGTH + blockLength);
         group = encoder.requestCount(RequestEncoder.countMaxValue());
-        emptyLength = encoder.limit();
     }
 
-    /** The first always does. */
+    /** Whether it may follow others. */
     boolean fits(Request request) {
-        return encoder.limit() == emptyLength || request.length() <= usualLength - REQUEST_OVERHEAD - encoder.limit();
+        return request.length() <= usualLength - REQUEST_OVERHEAD - encoder.limit();
     }
 
     /** @param freshKinds the kinds of reads that leave with their freshness, for any member to answer; the others as queries to the leader */
