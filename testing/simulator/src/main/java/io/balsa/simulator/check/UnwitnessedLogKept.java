@@ -49,6 +49,9 @@ final class UnwitnessedLogKept extends Checker {
         boolean isExempt = mayPurge(node);
         count.judgeUnless(isExempt);
         long limit = Math.max(computedByAnother(node), appliedByAll(view));
+        if (purged > appliedByAll(view) && cluster.nodes().size() < mostApplied.size()) {
+            cluster.judgements.reach("a log is purged after its witness has left");
+        }
         require(
                 isExempt || purged <= limit,
                 view,
@@ -72,9 +75,10 @@ final class UnwitnessedLogKept extends Checker {
 
     private long computedByAnother(Node node) {
         Divergences.Fault fault = Divergences.onlyFault(node);
-        long computed = cluster.nodes().stream()
-                .filter(other -> other.id() != node.id())
-                .mapToLong(other -> mostApplied.get(other.id()))
+        // A node that a recovery has left out since was a witness all the same.
+        long computed = mostApplied.keySet().stream()
+                .filter(other -> other != node.id())
+                .mapToLong(other -> mostApplied.get(other.longValue()))
                 .max()
                 .orElse(0);
         boolean isAlone = fault != null
