@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The leader's side of {@link io.balsa.internal.client.Sender#probe}: a probe is answered once all commands and queries that came before it are. Probes are
+ * The leader's side of {@link io.balsa.internal.client.lane.Sender#probe}: a probe is answered once all commands and queries that came before it are. Probes are
  * rare, so they allocate. Loop thread.
  */
 public final class ProbeAnswers {

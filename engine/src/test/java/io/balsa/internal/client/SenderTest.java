@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.api.Reason;
 import io.balsa.codec.ReplyStatus;
 import io.balsa.codec.RequestKind;
+import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.SenderFixture.Sent;
 import io.balsa.spi.CommandNumber;
 import java.util.List;
@@ -294,5 +295,35 @@ class SenderTest {
         assertThat(link.sender.sendHere((request, session, sequence) -> request.count() == 2, queue.nowNs))
                 .isEqualTo(2);
         assertSends("SUBMIT_BATCH [c, d, e]");
+    }
+
+    /** A leader answers a probe after the commands before it, so a slow one among them is not blamed on the read. */
+    @Test
+    void afterASilenceTheProbeLeavesBehindTheRepeatedCommands() {
+        link.sender.probe(link, 2, ++link.epoch, queue.nowNs);
+        queue.submit(1, "slow");
+        queue.call(CallForms.QUERY, 2, "read", TIMEOUT_NS);
+        link.send();
+        link.sender.onSilence(++link.epoch);
+        assertThat(link.sender.isProbeDue(queue.nowNs, TIMEOUT_NS)).isFalse();
+
+        assertSends("ONCE 1 [slow]");
+
+        assertThat(link.sender.isProbeDue(queue.nowNs, TIMEOUT_NS)).isTrue();
+    }
+
+    @Test
+    void repeatedReadsDoNotFloodALinkThatIsNotMeasuredYet() {
+        SenderFixture other = new SenderFixture(LimitsConfig.builder());
+        String kib = "x".repeat(1024);
+        for (int id = 0; id < 40; id++) {
+            other.queue.call(CallForms.QUERY, id, kib, TIMEOUT_NS);
+        }
+        assertThat(other.send()).hasSize(40);
+        other.loseLink();
+        other.sender.onOtherNode();
+        other.queue.call(CallForms.QUERY, 40, kib.repeat(40), TIMEOUT_NS);
+
+        assertThat(other.send()).hasSizeBetween(1, 30);
     }
 }

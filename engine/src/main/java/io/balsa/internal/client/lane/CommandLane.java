@@ -120,13 +120,10 @@ final class CommandLane extends Lane {
             return session.isReady() && (request.isChained() || (isAlone(request) && super.mayLeave(request)));
         }
         boolean isPaused = throttle().isPaused() || (awaitsRefusals && request.state == SENT);
-        return !isPaused && session.isReady() && mayAdmit(request);
+        return !isPaused && session.isReady() && mayAdmit(request) && (request.isChained() || !hasAbandonedCall());
     }
 
     private boolean mayAdmit(Request request) {
-        if (!request.isChained() && hasAbandonedCall()) {
-            return false;
-        }
         if (request.isReserved() || !session.isOpen()) {
             return request.isChained() || (isAlone(request) && throttle().hasRoom());
         }

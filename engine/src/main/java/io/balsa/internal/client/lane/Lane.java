@@ -44,7 +44,8 @@ abstract class Lane implements Request.Owner {
     private @Nullable Request last;
 
     /** No earlier request waits to be sent; null if none does. */
-    private @Nullable Request cursor;
+    @Nullable
+    Request cursor;
 
     Lane(PendingCalls calls, int kind) {
         this.calls = calls;

@@ -62,12 +62,17 @@ public final class ReadLane extends Lane {
 
     @Override
     boolean waits(Request read) {
-        return read.isUnsent() && (read.kind() & takenKinds) != 0 && !(read.isSuspect && needsProbe());
+        return read.isUnsent() && (read.kind() & takenKinds) != 0 && !(read.isSuspect && holdsSuspects());
     }
 
     /** A slow command silences one leader after another too. A leader that has answered a probe is past it, so it does not count against a read. */
-    boolean needsProbe() {
+    private boolean holdsSuspects() {
         return suspects > 0 && isAfterSilence && takenKinds == CallKinds.ALL;
+    }
+
+    /** Only once sending has passed over the suspects, so that the probe follows the commands that are repeated. */
+    boolean needsProbe() {
+        return holdsSuspects() && (cursor == null || !cursor.isSuspect);
     }
 
     /** A node has applied or answered something. */

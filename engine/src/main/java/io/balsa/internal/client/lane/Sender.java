@@ -274,7 +274,7 @@ public final class Sender {
         int status = reply.statusRaw();
         int offset = replies.limit() + ReplyDecoder.payloadHeaderLength();
         int length = reply.payloadLength();
-        if (status == ReplyStatus.APPLIED.value() && reply.index() < request.leastIndex()) {
+        if (status == ReplyStatus.APPLIED.value() && Math.max(0, reply.index()) < request.leastIndex()) {
             // It left as a query, without its index: forwarded by a node, or to a leader that names no history yet.
             calls.notAppended(request, Reason.FAILED);
             return true;

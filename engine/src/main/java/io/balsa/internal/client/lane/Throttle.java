@@ -73,6 +73,9 @@ final class Throttle {
     /** Calls that came before a burst filled the path. They leave regardless, until a reply shows what the path takes. */
     private long early;
 
+    /** Whether a request has come back since the lane was last empty. */
+    private boolean hasReturned;
+
     // The lane's place among the requests of all lanes, and for how many more calls it keeps that.
     long place;
     long share;
@@ -102,7 +105,7 @@ final class Throttle {
         open += request.count();
         openBytes += request.size();
         if (isPathFull(open - request.count())) {
-            early = isLimiting() ? early : open - request.count() - inFlight;
+            early = isLimiting() || hasReturned ? early : open - request.count() - inFlight;
             onBacklog();
         }
     }
@@ -110,7 +113,11 @@ final class Throttle {
     void remove(Request request) {
         open -= request.count();
         openBytes -= request.size();
-        window = open == 0 ? UNLIMITED : window;
+        if (open == 0) {
+            window = UNLIMITED;
+            early = 0;
+            hasReturned = false;
+        }
     }
 
     private long nowNs() {
@@ -150,6 +157,7 @@ final class Throttle {
     void onReturned(Request request) {
         inFlight -= request.count();
         early = 0;
+        hasReturned = true;
         if (nowNs() - request.deadlineNs() >= 0) {
             backlog.onExpired(request.sentAtNs - request.calledAtNs(), request.deadlineNs() - request.sentAtNs);
         }
