@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -83,7 +84,11 @@ public final class OrderedDelivery implements MessageTaker {
         }
     }
 
-    private final PriorityQueue<Event> held = new PriorityQueue<>();
+    private final PriorityQueue<Event> outcomes = new PriorityQueue<>();
+
+    /** They arrive in order, and so need not sift through the outcomes of a whole window. */
+    private final ArrayDeque<Event> messages = new ArrayDeque<>(0);
+
     private final ArrayDeque<Event> spares = new ArrayDeque<>();
     private final CallQueue queue;
     private final OutcomeDelivery delivery;
@@ -195,7 +200,14 @@ public final class OrderedDelivery implements MessageTaker {
             event.position = predecessor.position;
             event.rank = predecessor.rank;
         }
-        held.add(event);
+        (event.caller == null ? messages : outcomes).add(event);
+    }
+
+    /** The queue with the earliest event, unless both are empty. */
+    private Queue<Event> held() {
+        boolean isMessageFirst =
+                outcomes.isEmpty() || (!messages.isEmpty() && messages.element().compareTo(outcomes.element()) < 0);
+        return isMessageFirst ? messages : outcomes;
     }
 
     @Override
@@ -245,11 +257,11 @@ public final class OrderedDelivery implements MessageTaker {
 
     /** Delivers the events that nothing can precede any more. Never while the state machine runs. */
     public void deliver(long nowNs) {
-        if (held.isEmpty()) {
+        if (isEmpty()) {
             return;
         }
-        long bound = boundOfCallsInFlight(held.element().index);
-        while (!held.isEmpty() && held.element().index <= bound && !waitsForMessages(held.element(), nowNs)) {
+        long bound = boundOfCallsInFlight(held().element().index);
+        while (!isEmpty() && held().element().index <= bound && !waitsForMessages(held().element(), nowNs)) {
             deliverFirst();
         }
     }
@@ -291,7 +303,7 @@ public final class OrderedDelivery implements MessageTaker {
 
     /** Nothing more comes from this cluster: delivers all that is held. The indexes of a cluster that replaces it may be lower. */
     void drain() {
-        while (!held.isEmpty()) {
+        while (!isEmpty()) {
             deliverFirst();
         }
         knownIndex = 0;
@@ -304,7 +316,7 @@ public final class OrderedDelivery implements MessageTaker {
     }
 
     private void deliverFirst() {
-        Event event = held.remove();
+        Event event = held().remove();
         if (event.caller != null) {
             deliverOutcome(event, event.caller);
         } else {
@@ -361,7 +373,7 @@ public final class OrderedDelivery implements MessageTaker {
     }
 
     boolean isEmpty() {
-        return held.isEmpty();
+        return outcomes.isEmpty() && messages.isEmpty();
     }
 
     void releaseBuffers() {
