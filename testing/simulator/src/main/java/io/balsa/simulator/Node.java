@@ -1,5 +1,6 @@
 package io.balsa.simulator;
 
+import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.NodeStatus;
@@ -22,6 +23,7 @@ import io.balsa.spi.SnapshotHead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -223,20 +225,37 @@ public final class Node {
 
     /** As {@link io.balsa.RaftNode#changeMembers}. */
     public ClusterCall changeMembers(MembershipChange change, Duration timeout) {
-        simulation.note("node %d is asked for %s", id, change);
-        return host.ask(cluster -> cluster.change(change, timeout));
+        return request(inWords(change), host.ask(cluster -> cluster.change(change, timeout)));
+    }
+
+    private String inWords(MembershipChange change) {
+        StringJoiner words = new StringJoiner(" and ").setEmptyValue("change nothing");
+        for (Member member : change.members()) {
+            Member known = membership().find(member.id());
+            words.add((known == null || known.equals(member) ? "add" : "update") + " node " + member.id());
+        }
+        change.learners().forEach(learner -> words.add("add node " + learner.id() + " as a learner"));
+        change.promoted().forEach(member -> words.add("promote node " + member));
+        change.demoted().forEach(member -> words.add("demote node " + member));
+        change.removed().forEach(member -> words.add("remove node " + member));
+        return words.toString();
+    }
+
+    private ClusterCall request(String what, ClusterCall call) {
+        simulation.note("node %d is asked to %s", id, what);
+        simulation.observers().onRequest(this, what, call);
+        return call;
     }
 
     /** As {@link io.balsa.RaftNode#transferLeadership}. */
     public ClusterCall transferLeadership(int nodeId, Duration timeout) {
-        simulation.note("node %d is asked to have %s lead", id, nodeId == 0 ? "the best" : "node " + nodeId);
-        return host.ask(cluster -> cluster.transfer(nodeId, timeout));
+        String what = "have " + (nodeId == 0 ? "the best" : "node " + nodeId) + " lead";
+        return request(what, host.ask(cluster -> cluster.transfer(nodeId, timeout)));
     }
 
     /** As {@link io.balsa.RaftNode#readmit}. */
     public ClusterCall readmit(int nodeId, Duration timeout) {
-        simulation.note("node %d is asked to readmit node %d", id, nodeId);
-        return host.admitting().ask(cluster -> cluster.readmit(nodeId, timeout));
+        return request("readmit node " + nodeId, host.admitting().ask(cluster -> cluster.readmit(nodeId, timeout)));
     }
 
     /** As {@link io.balsa.RaftNode#holdUpgrade}. */
@@ -251,8 +270,7 @@ public final class Node {
 
     /** As {@link io.balsa.RaftNode#resetClusterTime}. */
     public ClusterCall resetClusterTime(boolean keepDeadlines, Duration timeout) {
-        simulation.note("node %d is asked to reset the cluster time", id);
-        return host.ask(cluster -> cluster.resetTime(keepDeadlines, timeout));
+        return request("reset the cluster time", host.ask(cluster -> cluster.resetTime(keepDeadlines, timeout)));
     }
 
     // Its machine.

@@ -124,6 +124,14 @@ public interface NodeObserver {
      */
     default void onMessage(Hearer hearer, long session, long number) {}
 
+    /**
+     * The node was given an administrative request.
+     *
+     * @param what such as {@code add node 4}
+     * @hidden Internal, not part of the API.
+     */
+    default void onRequest(Node node, String what, ClusterCall call) {}
+
     /** Its data directory was wiped, with its vote and its log. */
     default void onWipe(Node node) {}
 

@@ -132,6 +132,10 @@ final class Observers {
         of(node).forEach(observer -> observer.onErased(node));
     }
 
+    void onRequest(Node node, String what, ClusterCall call) {
+        of(node).forEach(observer -> observer.onRequest(node, what, call));
+    }
+
     void onWipe(Node node) {
         of(node).forEach(observer -> observer.onWipe(node));
     }
