@@ -1,7 +1,6 @@
 package io.balsa.visualizer.recording;
 
 import io.balsa.api.Outcome;
-import io.balsa.api.Reason;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Registers;
 import java.util.Locale;
@@ -12,12 +11,24 @@ import tools.jackson.databind.JsonNode;
 final class CallRecord {
     private CallRecord() {}
 
-    /** {@code state}: a word for how it looks; {@code told}: what the client learned. */
     static JsonNode of(Operation operation) {
+        return of(operation.id(), operation.nodeId(), asks(operation), state(operation), told(operation));
+    }
+
+    /** {@code state}: a word for how it looks; {@code told}: what the client learned. */
+    static JsonNode of(long id, int node, String asks, String state, String told) {
+        return Json.object()
+                .put("id", id)
+                .put("node", node)
+                .put("asks", asks)
+                .put("state", state)
+                .put("told", told);
+    }
+
+    /** Only the fields that change when it ends. */
+    static JsonNode outcomeOf(Operation operation) {
         return Json.object()
                 .put("id", operation.id())
-                .put("node", operation.nodeId())
-                .put("asks", asks(operation))
                 .put("state", state(operation))
                 .put("told", told(operation));
     }
@@ -52,7 +63,7 @@ final class CallRecord {
         };
     }
 
-    private static String inWords(Reason reason) {
+    static String inWords(Enum<?> reason) {
         return reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 

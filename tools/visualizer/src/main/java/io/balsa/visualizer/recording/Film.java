@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Plays a run and records it. A run is a text: a scenario, or a plan of the simulator. Equal texts give equal films, so a text that goes
@@ -71,9 +71,9 @@ public final class Film {
     private String error = "";
     private int eventsBefore;
 
-    private Film(@Nullable Question question, int mostEvents) {
+    private Film(ObjIntConsumer<Scene> onlooker, int mostEvents) {
         reel = new Reel(mostEvents);
-        recorder = new Recorder(question, reel);
+        recorder = new Recorder(onlooker, reel);
     }
 
     /**
@@ -87,7 +87,12 @@ public final class Film {
     }
 
     static String of(String run, int from, int mostEvents) {
-        Film film = new Film(null, mostEvents);
+        return of(run, from, mostEvents, (_, _) -> {});
+    }
+
+    /** @param onlooker is shown each event, with its number */
+    static String of(String run, int from, int mostEvents, ObjIntConsumer<Scene> onlooker) {
+        Film film = new Film(onlooker, mostEvents);
         film.play(run);
         return film.toJson(from);
     }
@@ -103,7 +108,7 @@ public final class Film {
      */
     public static String why(String run, int event, String what) {
         Question question = new Question(event, what);
-        new Film(question, MOST_EVENTS).play(run);
+        new Film(question::look, MOST_EVENTS).play(run);
         String answer = question.answer();
         return answer.substring(0, 1).toUpperCase(Locale.ROOT) + answer.substring(1);
     }
@@ -148,7 +153,7 @@ public final class Film {
             if (TOLD.contains(text.split(" ")[0])) {
                 recorder.say("--- " + text);
             }
-            recorder.onCommand();
+            recorder.onCommand(text, fromNs == toNs ? printed : List.of());
             int firstEvent = eventsBefore;
             eventsBefore = reel.count();
             lines.add(Json.object()

@@ -1,6 +1,5 @@
 package io.balsa.visualizer.recording;
 
-import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.journal.JournalDump;
 import io.balsa.spi.JournalException;
@@ -28,6 +27,7 @@ public final class JournalFilm {
 
     private final List<String> events = new ArrayList<>();
     private final Map<Integer, Written> nodes = new TreeMap<>();
+    private final Standings standings = new Standings();
     private final Elections elections;
     private final long beganMs;
     private long endNs;
@@ -124,6 +124,7 @@ public final class JournalFilm {
         Moment beginning = new Moment();
         beginning.begins();
         nodes.values().forEach(node -> node.show(beginning, List.copyOf(nodes.keySet())));
+        standings.tellAll(beginning);
         events.add(beginning.end(0));
         for (Note note : notes.subList(first, notes.size())) {
             Moment moment = new Moment();
@@ -142,6 +143,10 @@ public final class JournalFilm {
             Written newest = newest();
             long committed = committed(newest);
             nodes.values().forEach(node -> node.commit(moment, newest, committed));
+            Membership members = newest.members();
+            if (members != null) {
+                standings.look(moment, nodes.keySet(), members, _ -> newest.areMembersCommitted());
+            }
         }
     }
 
@@ -159,14 +164,10 @@ public final class JournalFilm {
             // One alone may be one of many.
             return known.size() == 1 ? 0 : heldByMajority(known, newest.lastTerm());
         }
-        long committed = heldByMajority(idsOf(members.voters()), newest.lastTerm());
+        long committed = heldByMajority(Voters.ids(members.voters()), newest.lastTerm());
         return members.isJoint()
-                ? Math.min(committed, heldByMajority(idsOf(members.outgoing()), newest.lastTerm()))
+                ? Math.min(committed, heldByMajority(Voters.ids(members.outgoing()), newest.lastTerm()))
                 : committed;
-    }
-
-    private static List<Integer> idsOf(List<Member> members) {
-        return members.stream().map(Member::id).toList();
     }
 
     /** Whose journal nobody gave may have nothing. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 
 /** The log of a node as its journal has it, and what of it changed. */
 final class LogRecord {
@@ -41,6 +42,32 @@ final class LogRecord {
             long term = terms.getOrDefault(index, 0L);
             add(all, index, term, words.getOrDefault(index + "@" + term, "?"));
         }
+    }
+
+    /** The leader's log has other entries from an index on. */
+    void replaceFrom(Moment moment, long index) {
+        Map.Entry<Long, Long> first = terms.ceilingEntry(index);
+        if (first != null) {
+            long more = terms.lastKey() - first.getKey();
+            moment.say("node " + node + " drops entry " + first.getKey() + " ("
+                    + words.getOrDefault(first.getKey() + "@" + first.getValue(), "?") + ") of term " + first.getValue()
+                    + (more == 0 ? "" : " and " + more + " more") + ": the leader's log replaces "
+                    + (more == 0 ? "it" : "them") + " (§5.3)");
+        }
+        cutFrom(moment, index);
+    }
+
+    /** A snapshot takes the place of the log. {@code committed}: the term of the entry that is committed at an index, or 0. */
+    void install(Moment moment, long snapshotIndex, LongUnaryOperator committed) {
+        moment.say("node " + node + " installs a snapshot of index " + snapshotIndex + " in place of its log");
+        for (Map.Entry<Long, Long> entry : terms.entrySet()) {
+            long term = committed.applyAsLong(entry.getKey());
+            if (term != 0 && term != entry.getValue()) {
+                replaceFrom(moment, entry.getKey());
+                break;
+            }
+        }
+        cutFrom(moment, 0);
     }
 
     void cutFrom(Moment moment, long index) {

@@ -27,11 +27,8 @@ final class MessageRecord {
         cuts = List.of();
     }
 
-    void onSent(Moment moment, Message message) {
-        if (network == null) {
-            return;
-        }
-        moment.sent(toJson(network.read(message)));
+    void onSent(Moment moment, Message message, InFlight content) {
+        moment.sent(toJson(content));
         if (message.isLost()) {
             moment.gone(message.id(), false);
         } else {

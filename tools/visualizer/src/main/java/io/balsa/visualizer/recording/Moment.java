@@ -62,6 +62,11 @@ final class Moment {
         list("calls").add(call);
     }
 
+    /** Something that was done to the cluster, or its outcome. */
+    void action(JsonNode action) {
+        list("actions").add(action);
+    }
+
     void say(String line) {
         list("said").add(line);
     }

@@ -1,6 +1,5 @@
 package io.balsa.visualizer.recording;
 
-import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.PeerStatus;
 import io.balsa.api.RoleName;
@@ -131,7 +130,7 @@ final class NodeRecord {
 
     /** As the page reads them. */
     static JsonNode members(Membership members) {
-        return members(ids(members.voters()), ids(members.outgoing()), ids(members.learners()));
+        return members(Voters.ids(members.voters()), Voters.ids(members.outgoing()), Voters.ids(members.learners()));
     }
 
     static JsonNode members(List<Integer> voters, List<Integer> outgoing, List<Integer> learners) {
@@ -139,10 +138,6 @@ final class NodeRecord {
                 .set("voters", Json.array(voters))
                 .set("outgoing", Json.array(outgoing))
                 .set("learners", Json.array(learners));
-    }
-
-    private static List<Integer> ids(List<Member> members) {
-        return members.stream().map(Member::id).toList();
     }
 
     /** By their ids: how they are replicated to, what they have, and what they get next. */

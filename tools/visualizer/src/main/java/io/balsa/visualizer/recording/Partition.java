@@ -1,6 +1,5 @@
 package io.balsa.visualizer.recording;
 
-import io.balsa.api.Member;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import java.util.ArrayList;
@@ -21,28 +20,27 @@ record Partition(Simulation simulation, Node node) {
         List<Integer> deaf = others(id -> !isMute(id) && isDeaf(id));
         List<String> effects = new ArrayList<>();
         if (!both.isEmpty()) {
-            effects.add("cuts " + node + " off from " + WhyNode.names(both));
+            effects.add("cuts " + node + " off from " + Voters.names(both));
         }
         if (!mute.isEmpty()) {
-            effects.add("drops what " + node + " sends to " + WhyNode.names(mute));
+            effects.add("drops what " + node + " sends to " + Voters.names(mute));
         }
         if (!deaf.isEmpty()) {
-            effects.add("drops what " + node + " should receive from " + WhyNode.names(deaf));
+            effects.add("drops what " + node + " should receive from " + Voters.names(deaf));
         }
         if (effects.isEmpty()) {
             return "";
         }
-        boolean hasMajority = isMajority(node.membership().voters())
-                && isMajority(node.membership().outgoing());
-        return "A partition " + String.join(", and ", effects) + ". "
-                + (hasMajority
-                        ? "Its side still has a majority of the voters. "
-                        : "Its side has no majority of the voters. ");
+        return "A partition " + String.join(", and ", effects) + ". " + side();
     }
 
-    private boolean isMajority(List<Member> voters) {
-        long linked = voters.stream().filter(voter -> !separates(voter.id())).count();
-        return voters.isEmpty() || 2 * linked > voters.size();
+    private String side() {
+        if (node.membership().voters().isEmpty()) {
+            return "";
+        }
+        return Voters.isMajority(node.membership(), voter -> !separates(voter))
+                ? "Its side still has a majority of the voters. "
+                : "Its side has no majority of the voters. ";
     }
 
     private List<Integer> others(IntPredicate test) {

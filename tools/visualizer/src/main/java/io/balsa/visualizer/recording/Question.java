@@ -32,17 +32,18 @@ final class Question {
     }
 
     /** An event of that number was recorded, and nothing has happened after it. */
-    void look(Simulation simulation, int number) {
+    void look(Scene scene, int number) {
         if (number == event) {
-            answer = answerNow(simulation);
+            answer = answerNow(scene);
         }
     }
 
-    private String answerNow(Simulation simulation) {
+    private String answerNow(Scene scene) {
+        Simulation simulation = scene.simulation();
         return switch (about) {
-            case "node" -> WhyNode.explain(simulation, simulation.node((int) numbers[0]));
-            case "entry" -> WhyEntry.explain(simulation, simulation.node((int) numbers[0]), numbers[1]);
-            default -> WhyMessage.explain(simulation, numbers[0]);
+            case "node" -> WhyNode.explain(scene, simulation.node((int) numbers[0]));
+            case "entry" -> WhyEntry.explain(scene, simulation.node((int) numbers[0]), numbers[1]);
+            default -> WhyMessage.explain(scene, numbers[0]);
         };
     }
 

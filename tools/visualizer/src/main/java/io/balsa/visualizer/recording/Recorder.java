@@ -1,6 +1,8 @@
 package io.balsa.visualizer.recording;
 
 import io.balsa.internal.core.Raft;
+import io.balsa.simulator.ClusterCall;
+import io.balsa.simulator.InFlight;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
 import io.balsa.simulator.Operation;
@@ -14,7 +16,9 @@ import io.balsa.spi.SnapshotHead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,21 +29,27 @@ final class Recorder implements StepObserver, NodeObserver {
     private static final String DONE = "--- ";
 
     private static final Pattern CANDIDATE = Pattern.compile("node (\\d+) is CANDIDATE in term \\d+");
+    /** Calls have records of their own, and a node that knows no voters is no learner yet, whatever its file says. */
+    private static final Pattern UNTOLD =
+            Pattern.compile("client \\d+ (asks|learns|never learns) |node \\d+ knows the voters \\[]");
 
     private final Reel reel;
     /** What was done to the cluster, in words. */
     private final List<String> done = new ArrayList<>();
 
-    private final @Nullable Question question;
+    /** Is shown each event, with its number, before anything else happens. */
+    private final ObjIntConsumer<Scene> onlooker;
+
     private final Map<Integer, NodeRecord> nodes = new TreeMap<>();
     private final MessageRecord messages = new MessageRecord();
     private Moment moment = new Moment();
-    private @Nullable Simulation simulation;
+    private ActionRecord actions = new ActionRecord();
+    private @Nullable Scene scene;
     private long beganNs;
     private boolean isDisturbed;
 
-    Recorder(@Nullable Question question, Reel reel) {
-        this.question = question;
+    Recorder(ObjIntConsumer<Scene> onlooker, Reel reel) {
+        this.onlooker = onlooker;
         this.reel = reel;
     }
 
@@ -49,14 +59,15 @@ final class Recorder implements StepObserver, NodeObserver {
     }
 
     long nowNs() {
-        return simulation == null ? 0 : beganNs + simulation.nowNs();
+        return scene == null ? 0 : beganNs + scene.simulation().nowNs();
     }
 
     /** A cluster begins; the one before is gone. */
     void begin(Simulation begun) {
         flush();
         beganNs = nowNs();
-        simulation = begun;
+        scene = new Scene(begun);
+        actions = new ActionRecord();
         nodes.clear();
         messages.begin(begun.network());
         moment.begins();
@@ -82,19 +93,25 @@ final class Recorder implements StepObserver, NodeObserver {
 
     /** Tells something in the present event. */
     void say(String line) {
-        moment.say(line);
+        if (!UNTOLD.matcher(line).lookingAt()) {
+            moment.say(line);
+        }
         if (line.startsWith(DONE)) {
             done.add(line);
         }
         isDisturbed = true;
     }
 
-    /** Somebody did something to the cluster, between two steps or in one. */
-    void onCommand() {
-        if (simulation != null) {
-            lookAround(simulation);
-            flush();
-        }
+    private Scene scene() {
+        return Objects.requireNonNull(scene, "no cluster has begun");
+    }
+
+    /** Somebody did something to the cluster, between two steps or in one. {@code printed} is what the command itself said. */
+    void onCommand(String text, List<String> printed) {
+        actions.onCommand(moment, text, printed);
+        actions.look(moment);
+        lookAround(scene().simulation());
+        flush();
     }
 
     private void lookAround(Simulation present) {
@@ -104,7 +121,8 @@ final class Recorder implements StepObserver, NodeObserver {
     }
 
     private void look(Node node) {
-        recordOf(node).look(moment, simulation == null ? 0 : nowNs());
+        recordOf(node).look(moment, nowNs());
+        scene().look(node);
     }
 
     private NodeRecord recordOf(Node node) {
@@ -114,7 +132,9 @@ final class Recorder implements StepObserver, NodeObserver {
     @Override
     public void afterStep(Simulation present, Step step) {
         for (Message message : step.sent()) {
-            messages.onSent(moment, message);
+            InFlight content = present.network().read(message);
+            messages.onSent(moment, message, content);
+            scene().ballots().onSent(present, content);
         }
         for (Message message : step.arrived()) {
             messages.onArrived(moment, message);
@@ -130,8 +150,25 @@ final class Recorder implements StepObserver, NodeObserver {
         }
         for (Operation operation : step.ended()) {
             moment.call(CallRecord.of(operation));
+            actions.onEnded(moment, operation);
         }
+        actions.look(moment);
         flush();
+    }
+
+    @Override
+    public boolean watchesAllHistories() {
+        return true;
+    }
+
+    @Override
+    public void onRequest(Node node, String what, ClusterCall call) {
+        actions.onRequest(moment, node, what, call);
+    }
+
+    @Override
+    public void onVote(Node node, long term, int votedFor, long position) {
+        scene().ballots().onVote(node, term, votedFor);
     }
 
     @Override
@@ -146,12 +183,14 @@ final class Recorder implements StepObserver, NodeObserver {
 
     @Override
     public void onTruncate(Node node, long fromIndex, long position) {
-        recordOf(node).log().cutFrom(moment, fromIndex);
+        recordOf(node).log().replaceFrom(moment, fromIndex);
     }
 
     @Override
     public void onBeginAfter(Node node, SnapshotHead head, long position) {
-        recordOf(node).log().cutFrom(moment, 0);
+        recordOf(node)
+                .log()
+                .install(moment, head.index(), index -> scene().commits().termAt(node, index));
     }
 
     @Override
@@ -161,13 +200,12 @@ final class Recorder implements StepObserver, NodeObserver {
 
     /** Ends the present event. */
     void flush() {
-        if (moment.isEmpty() || simulation == null) {
+        if (moment.isEmpty() || scene == null) {
             return;
         }
         reel.requireRoom();
-        if (question != null) {
-            question.look(simulation, reel.count());
-        }
+        scene.lookAtMembers(moment);
+        onlooker.accept(scene, reel.count());
         reel.add(moment.end(nowNs()), this::state);
         moment = new Moment();
     }
@@ -177,6 +215,7 @@ final class Recorder implements StepObserver, NodeObserver {
         Moment all = new Moment();
         all.begins();
         nodes.values().forEach(node -> node.tellAll(all));
+        scene().standings().tellAll(all);
         messages.tellAll(all);
         done.forEach(line -> all.say(line.replaceFirst(DONE, DONE + "earlier: ")));
         return all.end(nowNs());

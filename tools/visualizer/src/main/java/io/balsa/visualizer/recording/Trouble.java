@@ -1,5 +1,7 @@
 package io.balsa.visualizer.recording;
 
+import io.balsa.internal.core.Raft;
+import io.balsa.internal.membership.KnownIncarnations.Verdict;
 import io.balsa.node.Counter;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
@@ -8,6 +10,10 @@ import java.util.StringJoiner;
 /** What is wrong with the data of a running node, and what the node does about it. */
 enum Trouble {
     NONE("", ""),
+    REJECTED(
+            "rejected",
+            "The others reject it, because it may have forgotten votes and entries. Readmit it, or replace it with a"
+                    + " new node."),
     NO_STATE(
             "no state",
             "It has no intact snapshot of what precedes its log, and asks the others for one. Until then it stores"
@@ -40,6 +46,10 @@ enum Trouble {
     static Trouble of(Node node) {
         if (!node.isUp()) {
             return NONE;
+        }
+        Raft raft = node.raft();
+        if (raft != null && raft.envelope().own().refusal() != Verdict.KNOWN) {
+            return REJECTED;
         }
         if (Divergences.isFenced(node)) {
             return FENCED;

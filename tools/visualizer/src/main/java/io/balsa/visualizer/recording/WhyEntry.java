@@ -1,9 +1,7 @@
 package io.balsa.visualizer.recording;
 
-import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.simulator.Node;
-import io.balsa.simulator.Simulation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class WhyEntry {
     private WhyEntry() {}
 
-    static String explain(Simulation simulation, Node node, long index) {
+    static String explain(Scene scene, Node node, long index) {
         if (index < node.firstIndex()) {
             return "Entry " + index + " was given back: a snapshot reflects it.";
         }
@@ -20,24 +18,29 @@ final class WhyEntry {
         }
         long term = node.termAt(index);
         String entry = "Entry " + index + " of term " + term;
-        List<Integer> holders = simulation.nodes().stream()
-                .filter(other -> has(other, index, term) && other.durableIndex() >= index)
+        long committed = index <= node.commitIndex() ? term : scene.commits().termAt(node, index);
+        List<Node> cluster = scene.simulation().nodes().stream()
+                .filter(other -> other.history().equals(node.history()))
+                .toList();
+        List<Integer> holders = cluster.stream()
+                .filter(other -> has(other, index, term) && other.durableIndex() >= index
+                        || committed == term && hasPurged(other, index))
                 .map(Node::id)
                 .toList();
-        String where = holders.isEmpty() ? "on no disk yet" : "on the disk of " + WhyNode.names(holders);
+        String where = holders.isEmpty() ? "on no disk yet" : "on the disk of " + Voters.names(holders);
         if (index <= node.commitIndex()) {
-            return entry + " is committed, " + where + (index <= node.appliedIndex() ? ", and applied here." : ".");
+            return entry + " is committed" + (holders.isEmpty() ? "" : ", " + where)
+                    + (index <= node.appliedIndex() ? ", and applied here." : ".");
         }
-        Node committed = committedElsewhere(simulation, index);
-        if (committed != null) {
-            return committed.termAt(index) == term
+        if (committed != 0) {
+            return committed == term
                     ? entry + " is committed; " + node + " has not been told yet."
-                    : entry + " is lost: another entry, of term " + committed.termAt(index)
+                    : entry + " is lost: another entry, of term " + committed
                             + ", is committed at that index. The next leader that reaches " + node
                             + " replaces it (§5.3).";
         }
-        return entry + " is " + where + ". " + new Partition(simulation, node).explain()
-                + waitsFor(simulation, index, term, holders);
+        return entry + " is " + where + ". " + new Partition(scene.simulation(), node).explain()
+                + waitsFor(leaderOf(cluster), index, term, holders);
     }
 
     private static boolean has(Node node, long index, long term) {
@@ -47,25 +50,19 @@ final class WhyEntry {
                 && node.termAt(index) == term;
     }
 
-    private static @Nullable Node committedElsewhere(Simulation simulation, long index) {
-        for (Node other : simulation.nodes()) {
-            if (other.commitIndex() >= index && other.firstIndex() <= index) {
-                return other;
-            }
-        }
-        return null;
+    private static boolean hasPurged(Node node, long index) {
+        return !node.storage().isEmpty() && index < node.firstIndex();
     }
 
-    private static String waitsFor(Simulation simulation, long index, long term, List<Integer> holders) {
-        Node leader = leader(simulation);
-        if (leader == null) {
+    private static String waitsFor(@Nullable Node leader, long index, long term, List<Integer> holders) {
+        if (leader == null || leader.term() < term) {
             return "It waits for a leader. Whether it will be committed depends on who is elected.";
         }
         if (!has(leader, index, term)) {
-            return "The leader, " + leader + ", does not have it, and will replace it (§5.3).";
+            return "The leader, " + leader + ", does not have it, and replaces it if it goes on leading (§5.3).";
         }
         Membership members = leader.membership();
-        if (!isMajority(members.voters(), holders) || members.isJoint() && !isMajority(members.outgoing(), holders)) {
+        if (!Voters.isMajority(members, holders::contains)) {
             return "It waits for the disks of a majority"
                     + (members.isJoint() ? " of the old and of the new members (§6)" : "") + ".";
         }
@@ -75,13 +72,9 @@ final class WhyEntry {
                 : "That is a majority. The leader has not heard of all of them yet.";
     }
 
-    private static boolean isMajority(List<Member> voters, List<Integer> holders) {
-        return 2 * voters.stream().filter(voter -> holders.contains(voter.id())).count() > voters.size();
-    }
-
-    private static @Nullable Node leader(Simulation simulation) {
+    private static @Nullable Node leaderOf(List<Node> cluster) {
         Node leader = null;
-        for (Node node : simulation.nodes()) {
+        for (Node node : cluster) {
             if (node.isLeader() && (leader == null || node.term() > leader.term())) {
                 leader = node;
             }

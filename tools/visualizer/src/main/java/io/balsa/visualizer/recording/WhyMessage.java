@@ -1,10 +1,7 @@
 package io.balsa.visualizer.recording;
 
-import io.balsa.internal.core.Raft;
-import io.balsa.internal.core.VoteRefusal;
 import io.balsa.simulator.InFlight;
 import io.balsa.simulator.MessageType;
-import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
 import java.util.List;
 
@@ -12,13 +9,14 @@ import java.util.List;
 final class WhyMessage {
     private WhyMessage() {}
 
-    static String explain(Simulation simulation, long id) {
+    static String explain(Scene scene, long id) {
+        Simulation simulation = scene.simulation();
         List<InFlight> found = simulation.network().pending(message -> message.id() == id);
         if (found.isEmpty()) {
             return "Message " + id + " is under way no more.";
         }
         InFlight message = found.getFirst();
-        String says = say(simulation, message);
+        String says = say(scene.ballots(), message);
         boolean isCut = message.from() > 0
                 && message.to() > 0
                 && simulation.network().link(message.from(), message.to()).isCut();
@@ -27,7 +25,7 @@ final class WhyMessage {
                 + (isCut ? " It will be lost: that link is cut." : "");
     }
 
-    private static String say(Simulation simulation, InFlight message) {
+    private static String say(Ballots ballots, InFlight message) {
         String sender = capital(message.from());
         return switch (message.type()) {
             case PRE_VOTE_REQUEST ->
@@ -40,11 +38,11 @@ final class WhyMessage {
                 message.isPositive()
                         ? sender + " would vote for it in term " + message.term()
                                 + ". That binds nobody, so it may say so to" + " several."
-                        : sender + " would not: " + refusal(simulation, message);
+                        : sender + " would not" + refusal(ballots, message);
             case VOTE_REPLY ->
                 message.isPositive()
                         ? sender + " votes for it in term " + message.term() + ", and for nobody else (§5.2)."
-                        : sender + " refuses: " + refusal(simulation, message);
+                        : sender + " refuses" + refusal(ballots, message);
             case APPEND -> append(sender, message);
             case APPEND_REPLY ->
                 message.isPositive()
@@ -86,13 +84,9 @@ final class WhyMessage {
                         + message.commit() + " is committed. Whoever hears it does not campaign.";
     }
 
-    private static String refusal(Simulation simulation, InFlight message) {
-        Node voter = simulation.node(message.from());
-        Raft raft = voter.raft();
-        VoteRefusal refusal = raft == null ? null : raft.candidacy().refusalOf(message.to());
-        return refusal == null
-                ? "it was asked again since, and granted."
-                : WhyNode.reason(voter, simulation.node(message.to()), refusal);
+    private static String refusal(Ballots ballots, InFlight message) {
+        String reason = ballots.reasonOf(message);
+        return reason.isEmpty() ? "." : ": " + reason;
     }
 
     private static String capital(int end) {

@@ -1,14 +1,11 @@
 package io.balsa.visualizer.recording;
 
-import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.internal.core.Candidacy;
 import io.balsa.internal.core.Raft;
-import io.balsa.internal.core.VoteRefusal;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Simulation;
-import io.balsa.simulator.frame.SentFrame;
-import io.balsa.spi.EntryFrame;
+import io.balsa.visualizer.recording.Standings.Standing;
 import java.util.List;
 import java.util.Locale;
 
@@ -18,29 +15,43 @@ final class WhyNode {
 
     private WhyNode() {}
 
-    static String explain(Simulation simulation, Node node) {
+    static String explain(Scene scene, Node node) {
         Raft raft = node.raft();
+        Standing standing = scene.standings().of(node.id());
         if (!node.isUp() || raft == null) {
-            return whyDown(node);
+            return whyDown(node, standing);
         }
         if (node.isPaused()) {
             return node + " stands still: its process gets no processor time, so it neither hears nor says anything.";
         }
-        Partition partition = new Partition(simulation, node);
         String role = switch (node.role()) {
-            case LEADER -> whyLeader(simulation, node, raft);
-            case CANDIDATE -> whyCandidate(simulation, node, raft);
-            default -> whyFollower(simulation, node, raft.candidacy());
+            case LEADER -> whyElected(scene.ballots(), node) + whyStillLeader(scene.simulation(), node);
+            case CANDIDATE -> whyCandidate(scene, node, raft);
+            default -> whyFollower(scene.simulation(), node, raft.candidacy(), standing);
         };
         String trouble = Trouble.of(node).explanation;
-        role += trouble.isEmpty() ? "" : " " + trouble;
-        String cuts = partition.explain();
+        role += meaningOf(standing) + (trouble.isEmpty() ? "" : " " + trouble);
+        String cuts = new Partition(scene.simulation(), node).explain();
         return cuts.isEmpty() ? role : cuts + "N" + role.substring(1);
     }
 
-    private static String whyDown(Node node) {
+    private static String meaningOf(Standing standing) {
+        return switch (standing) {
+            case VOTER -> "";
+            case LEARNER -> " It is a learner: it gets the log, and counts in no majority.";
+            case JOINING -> " It is no member yet, and waits for a leader to add it.";
+            case LEAVING -> " It is leaving, and counts only among the old voters until the joint phase ends (§6).";
+            case REMOVED -> " The newest configuration does not name it. It stops when it learns that this is final.";
+        };
+    }
+
+    private static String whyDown(Node node, Standing standing) {
+        if (standing == Standing.REMOVED) {
+            return node + " was removed from the cluster. It counts in no majority, and its id is never used again.";
+        }
         if (node.storage().isEmpty()) {
-            return node + " is down, and its disk is empty. It has forgotten its term, its vote and its log.";
+            return node + " is down, and its disk is empty. It has forgotten its term, its vote and its log."
+                    + (standing == Standing.JOINING ? "" : " Start it and readmit it, or replace it with a new node.");
         }
         RuntimeException failure = node.failure();
         return failure == null
@@ -48,59 +59,47 @@ final class WhyNode {
                 : node + " stopped by itself, or could not start: " + failure.getMessage();
     }
 
-    private static String whyLeader(Simulation simulation, Node node, Raft raft) {
-        List<Integer> voters = simulation.nodes().stream()
-                .filter(other -> other.term() == node.term() && other.votedFor() == node.id())
-                .map(Node::id)
+    private static String whyElected(Ballots ballots, Node node) {
+        Membership then = ballots.electorateOf(node);
+        List<Integer> electors = Voters.of(then).stream()
+                .filter(voter -> ballots.hasElected(voter, node))
                 .toList();
-        boolean isLatest = simulation.nodes().stream().noneMatch(other -> other.term() > node.term());
-        boolean isMajority = 2 * voters.size() > votersOf(node.membership()).size();
-        String votes = node + " leads term " + node.term() + ", with the votes of " + names(voters);
-        if (isLatest && !isMajority) {
-            return votes
-                    + (hasOtherMembers(raft)
-                            ? ". The members have changed since that election."
-                            : ". That is no majority. It must never be, unless a disk was lost since (§5.2).");
+        String votes = node + " leads term " + node.term() + ", with the votes of " + Voters.names(electors);
+        if (!Voters.isMajority(then, electors::contains)) {
+            return votes + ". That is no majority of " + Voters.names(Voters.of(then)) + ". It must never be (§5.2).";
         }
-        return votes
-                + (isMajority ? ", a majority (§5.2)." : ". The others went on to a later term.")
-                + (isLatest
-                        ? " It steps down when it hears no majority for an election timeout."
-                        : " It does not know yet that there is a later term. It can commit nothing, because no majority"
-                                + " answers it.");
+        return Voters.of(then).equals(Voters.of(node.membership()))
+                ? votes + ", a majority (§5.2)."
+                : votes + ". That was a majority of " + Voters.names(Voters.of(then))
+                        + " (§5.2). The members have changed since that election.";
     }
 
-    /** Whether they changed since it was elected: the first entry of its term may name those who elected it. */
-    private static boolean hasOtherMembers(Raft raft) {
-        EntryFrame entry = new EntryFrame();
-        for (long index = raft.lastIndex(); index > raft.firstIndex(); index--) {
-            if (raft.termAt(index - 1) != raft.term()) {
-                return false;
-            }
-            if (raft.entryAt(index, entry) && SentFrame.isConfiguration(entry)) {
-                return true;
-            }
+    private static String whyStillLeader(Simulation simulation, Node node) {
+        List<Integer> later = Voters.of(node.membership()).stream()
+                .filter(voter -> simulation.has(voter) && simulation.node(voter).term() > node.term())
+                .toList();
+        if (later.isEmpty()) {
+            return " It steps down when it hears no majority for an election timeout.";
         }
-        return false;
+        return " It does not know yet of the later term of " + Voters.names(later)
+                + (Voters.isMajority(node.membership(), voter -> !later.contains(voter))
+                        ? ", and steps down when it learns of it (§5.1)."
+                        : ". It can commit no new entry, because no majority accepts one.");
     }
 
-    private static String whyCandidate(Simulation simulation, Node node, Raft raft) {
+    private static String whyCandidate(Scene scene, Node node, Raft raft) {
         StringBuilder text = new StringBuilder(
                 raft.candidacy().isPreVote()
-                        ? node
-                                + " heard no leader for an election timeout, so it asks for pre-votes: whether it"
-                                + " would be"
-                                + " elected. It"
-                                + " stays"
-                                + " in term"
-                                + " " + node.term() + " until a majority says yes (dissertation §9.6)."
+                        ? node + " heard no leader for an election timeout, so it asks for pre-votes: whether it would"
+                                + " be elected. It stays in term " + node.term()
+                                + " until a majority says yes (dissertation §9.6)."
                         : node + " asks for votes in term " + node.term() + " (§5.2).");
-        Partition partition = new Partition(simulation, node);
+        Partition partition = new Partition(scene.simulation(), node);
         int refusals = 0;
-        for (Member member : votersOf(node.membership())) {
+        for (int voter : Voters.of(node.membership())) {
             // What a voter beyond the partition last answered is from before it.
-            boolean isCutOff = partition.separates(member.id());
-            String refusal = member.id() == node.id() || isCutOff ? "" : whyNoVote(simulation.node(member.id()), node);
+            boolean isCutOff = partition.separates(voter);
+            String refusal = voter == node.id() || isCutOff ? "" : whyNoVote(scene, voter, node);
             refusals += refusal.isEmpty() && !isCutOff ? 0 : 1;
             text.append(refusal);
         }
@@ -111,77 +110,49 @@ final class WhyNode {
     }
 
     /** Why a node gives that candidate no vote; empty when nothing is known against it. */
-    private static String whyNoVote(Node voter, Node candidate) {
+    private static String whyNoVote(Scene scene, int id, Node candidate) {
+        Node voter = scene.simulation().node(id);
         Raft raft = voter.raft();
         if (!voter.isUp() || raft == null) {
-            return " " + capital(voter) + " is down.";
+            return " Node " + id + " is down.";
         }
         if (!raft.candidacy().mayVote()) {
-            return " " + capital(voter) + " may not vote: " + reason(voter, candidate, VoteRefusal.MAY_NOT_VOTE);
+            return " Node " + id + " may not vote: " + whyWithoutVote(voter);
         }
-        VoteRefusal refusal = raft.candidacy().refusalOf(candidate.id());
-        return refusal == null ? "" : " " + capital(voter) + " refused: " + reason(voter, candidate, refusal);
+        String refusal = scene.ballots().refusalOf(id, candidate);
+        return refusal.isEmpty() ? "" : " Node " + id + " refused: " + refusal;
     }
 
-    private static List<Member> votersOf(Membership membership) {
-        return membership.all().stream()
-                .filter(member -> membership.learners().stream().noneMatch(learner -> learner.id() == member.id()))
-                .toList();
+    private static String whyWithoutVote(Node node) {
+        return Trouble.of(node) == Trouble.REJECTED
+                ? "it has lost the data that the others know it by."
+                : "a majority does not know its data directory yet.";
     }
 
-    /** Why a node refused its vote, as a sentence that goes on from "it refused:". */
-    static String reason(Node voter, Node candidate, VoteRefusal refusal) {
-        return switch (refusal) {
-            case MAY_NOT_VOTE -> "a majority does not know its data directory yet, so its vote does not count.";
-            case OLD_TERM -> "it is in term " + voter.term() + " already (§5.1).";
-            case CAMPAIGNS_ITSELF -> "it asked for pre-votes itself at the same time, and does not yield.";
-            case VOTED_FOR_ANOTHER ->
-                "it voted for " + who(voter.votedFor()) + " in term " + voter.term()
-                        + ", and votes once in a term (§5.2).";
-            case HEARS_LEADER ->
-                "it heard a leader within an election timeout, so no election is needed" + " (dissertation §4.2.3).";
-            case LOG_IS_NEWER ->
-                "its log is newer: it ends with an entry of term " + voter.lastTerm() + " at index "
-                        + voter.lastIndex() + ", the candidate's with term " + candidate.lastTerm() + " at index "
-                        + candidate.lastIndex() + " (§5.4.1).";
-        };
-    }
-
-    private static String whyFollower(Simulation simulation, Node node, Candidacy candidacy) {
+    private static String whyFollower(Simulation simulation, Node node, Candidacy candidacy, Standing standing) {
+        String follows = node + (node.leaderId() == 0 ? " knows no leader" : " follows node " + node.leaderId())
+                + " in term " + node.term() + ".";
+        if (standing != Standing.VOTER && standing != Standing.LEAVING) {
+            return follows;
+        }
         if (!candidacy.mayVote()) {
-            return node + " neither votes nor campaigns: a majority does not know its data directory yet.";
+            return node + " neither votes nor campaigns: " + whyWithoutVote(node);
+        }
+        if (!Voters.of(node.membership()).contains(node.id())) {
+            return follows + " It does not campaign, because its own log does not make it a voter yet.";
         }
         if (!candidacy.isPossible()) {
-            return node + " does not campaign: it is no voter of the configuration in force, or its log has no room.";
+            return follows + " It cannot campaign at present.";
         }
         String patience = String.format(Locale.ROOT, "%.2f s", candidacy.patienceNs() / SECOND_NS);
         if (node.leaderId() == 0) {
-            return node + " knows no leader in term " + node.term() + ". It campaigns in " + patience + ".";
+            return follows + " It campaigns in " + patience + ".";
         }
         boolean isCutOff = new Partition(simulation, node).separates(node.leaderId());
         String lag = !isCutOff && simulation.node(node.leaderId()).lastIndex() > node.lastIndex()
                 ? " Its log is shorter than the leader's: entries are under way, or lost and sent again."
                 : "";
-        return node + " follows " + who(node.leaderId()) + " in term " + node.term()
-                + ". It campaigns when it has heard nothing from that leader for an election timeout, which would be"
-                + " in "
-                + patience + "." + lag;
-    }
-
-    static String who(int id) {
-        return id == 0 ? "nobody" : "node " + id;
-    }
-
-    private static String capital(Node node) {
-        return "N" + node.toString().substring(1);
-    }
-
-    /** {@code node 1}, {@code nodes 1 and 3}, {@code nodes 1, 2 and 3}. */
-    static String names(List<Integer> ids) {
-        if (ids.size() == 1) {
-            return "node " + ids.getFirst();
-        }
-        String most = ids.subList(0, ids.size() - 1).toString();
-        return "nodes " + most.substring(1, most.length() - 1) + " and " + ids.getLast();
+        return follows + " It campaigns when it has heard nothing from that leader for an election timeout, which would"
+                + " be in " + patience + "." + lag;
     }
 }

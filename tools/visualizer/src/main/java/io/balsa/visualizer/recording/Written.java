@@ -55,6 +55,11 @@ final class Written {
         return latest == null ? null : latest.getValue();
     }
 
+    /** Whether the entry of {@link #members} is committed. */
+    boolean areMembersCommitted() {
+        return configurations.higherKey(commit) == null;
+    }
+
     /** Every field. {@code journals}: the nodes of which there are any. */
     void show(Moment moment, List<Integer> journals) {
         Membership members = members();

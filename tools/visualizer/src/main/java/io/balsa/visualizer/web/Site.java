@@ -105,6 +105,9 @@ public final class Site implements AutoCloseable {
             } catch (IllegalArgumentException wrong) {
                 status = 400;
                 answer = Answer.of(TEXT, String.valueOf(wrong.getMessage()));
+            } catch (RuntimeException failure) {
+                status = 500;
+                answer = Answer.of(TEXT, "The server could not answer: " + failure);
             }
             send(exchange, status, answer);
         }

@@ -1,6 +1,6 @@
 /** What is known of whatever was chosen, why it is so, and what can be done to it. */
 
-import { leaderOf } from './logs.js';
+import { contactOf, isGone, isVoting, newIdOf } from './logs.js';
 import { titleOf } from './ring.js';
 
 const make = (name, text) => Object.assign(document.createElement(name), { textContent: text });
@@ -15,8 +15,21 @@ const toDisk = (node) => [
   ...(node.snapshots.length ? [['Corrupt snapshots', `damage-snapshots ${node.id}`]] : []),
 ];
 
+/** The requests that change a node's standing. */
+function toMember({ id, standing, trouble }, state) {
+  const [contact, next] = [contactOf(state), newIdOf(state)];
+  if (standing === 'removed') return [];
+  if (standing === 'joining') return [['Add member', `change ${contact} add=${id}`]];
+  return [
+    ['Remove member', `change ${contact} remove=${id}`],
+    ['Replace', `join ${next}\nchange ${contact} add=${next} remove=${id}`],
+    ...(standing === 'learner' ? [['Promote', `promote ${contact} ${id}`]] : []),
+    ...(trouble === 'rejected' ? [['Readmit', `readmit ${contact} ${id}`]] : []),
+  ];
+}
+
 /** The actions on a node, by group: a label, and the command of a scenario. */
-const toNode = (node, leader) =>
+const toNode = (node, state) =>
   node.up
     ? {
         Faults: [
@@ -39,9 +52,8 @@ const toNode = (node, leader) =>
           ['Stop', `stop ${node.id}`],
           ['Snapshot', `take-snapshot ${node.id}`],
           ['Scrub', `scrub ${node.id}`],
-          ['Campaign', `campaign ${node.id}`],
-          ['Transfer leadership', `transfer ${leader} ${node.id}`],
-          ['Remove member', `change ${leader} remove=${node.id}`],
+          ...(isVoting(node) ? [['Campaign', `campaign ${node.id}`], ['Transfer leadership', `transfer ${contactOf(state)} ${node.id}`]] : []),
+          ...toMember(node, state),
         ],
         Client: [
           ['Write', `write ${node.id} r1=${Date.now() % 1000}`],
@@ -49,7 +61,7 @@ const toNode = (node, leader) =>
         ],
       }
     : {
-        Operator: [['Start', `start ${node.id}`]],
+        Operator: [['Start', `start ${node.id}`], ...toMember(node, state)],
         Disk: [['Free space', `${node.full ? 'free-space' : 'empty'} ${node.id}`], ...toDisk(node)],
       };
 
@@ -69,18 +81,25 @@ const toMessage = ({ id, heldSince }) => [
 const list = (values) => (values.length ? values.join(', ') : 'none');
 
 function factsOf(node) {
+  if (isGone(node)) return [['Standing', node.standing]];
+  const { voters, outgoing, learners } = node.members;
   const facts = [
+    ['Standing', node.standing ?? 'not in these journals'],
     ['Role', node.role === 'PRE_VOTE' ? 'candidate in a pre-vote' : node.role.toLowerCase()],
     ['Term, vote', `${node.term}, ${node.vote ? `node ${node.vote}` : 'none'}`],
     ['Leader', node.leader ? `node ${node.leader}` : 'none known'],
-    ['Log', `${node.first} to ${node.last}`],
+    ['Log', node.last < Math.max(1, node.first) ? 'empty' : `${node.first} to ${node.last}`],
     ['On disk, committed, applied', `${node.durable}, ${node.commit}, ${node.applied}`],
-    ['Voters', list(node.members.voters)],
+    ['Voters that it knows', list(voters)],
   ];
   if (node.trouble) facts.push(['Trouble', node.trouble]);
   if (node.repairs) facts.push(['Damage repaired', node.repairs]);
-  if (node.members.outgoing.length) facts.push(['Voters that leave (joint)', list(node.members.outgoing)]);
-  if (node.members.learners.length) facts.push(['Learners', list(node.members.learners)]);
+  if (node.failure) facts.unshift(['Failure', node.failure]);
+  if (outgoing.length) {
+    facts.push(['Voters before (joint)', list(outgoing)]);
+    facts.push(['Voters that leave (joint)', list(outgoing.filter((id) => !voters.includes(id)))]);
+  }
+  if (learners.length) facts.push(['Learners', list(learners)]);
   if (node.snapshots.length) facts.push(['Snapshots of', list(node.snapshots)]);
   for (const [id, [state, match, next]] of Object.entries(node.peers)) {
     facts.push([`Node ${id}`, `has ${match}, gets ${next} next (${state.toLowerCase()})`]);
@@ -124,6 +143,7 @@ export class Details {
   #offer(groups) {
     this.#commands = groups.map(([, actions]) => actions.map(([, command]) => command));
     const panel = this.#parts.actions;
+    const hadFocus = panel.contains(document.activeElement);
     keepFirst(panel, groups.length);
     groups.forEach(([name, actions], row) => {
       const group = panel.children[row] ?? panel.appendChild(Object.assign(make('div', ''), { className: 'actions', role: 'group' }));
@@ -134,6 +154,7 @@ export class Details {
         if (button.textContent !== text) button.textContent = text;
       });
     });
+    if (hadFocus && !panel.contains(document.activeElement)) (panel.querySelector('button') ?? this.#parts.title).focus();
   }
 
   #button(row, at) {
@@ -143,10 +164,11 @@ export class Details {
       const command = this.#commands[row][at];
       if (event.pointerType === 'mouse' && event.button === 0 && typeof command !== 'string') this.#choose(command);
     });
-    button.addEventListener('click', () => {
+    button.addEventListener('click', (event) => {
       const command = this.#commands[row][at];
-      if (typeof command === 'string') this.#act(command);
-      else this.#choose(command);
+      if (typeof command !== 'string') this.#choose(command);
+      // The second half of a double click would repeat a fault, or hit the button that undoes it.
+      else if (event.detail < 2 || /^(write|read) /.test(command)) this.#act(command);
     });
     return button;
   }
@@ -156,8 +178,7 @@ export class Details {
       case 'node': {
         const node = state.nodes.get(chosen.id);
         if (!node) break;
-        const facts = node.failure ? [['Failure', node.failure], ...factsOf(node)] : factsOf(node);
-        return { title: `Node ${node.id}`, actions: toNode(node, leaderOf(state)?.id ?? node.id), facts, question: `node ${node.id}` };
+        return { title: `Node ${node.id}`, actions: isGone(node) ? {} : toNode(node, state), facts: factsOf(node), question: `node ${node.id}` };
       }
       case 'link': {
         const isOnIt = ({ from, to }) => [from, to].sort().join() === [chosen.from, chosen.to].sort().join();

@@ -15,6 +15,8 @@ class State {
     this.messages = new Map(before?.messages);
     this.cuts = before?.cuts ?? [];
     this.calls = new Map(before?.calls);
+    /** What was done to the cluster, in the order of the latest news of each. */
+    this.actions = new Map(before?.actions);
     this.said = before?.said.slice() ?? [];
   }
 
@@ -24,6 +26,7 @@ class State {
       this.logs.clear();
       this.messages.clear();
       this.calls.clear();
+      this.actions.clear();
       this.cuts = [];
       this.logged = event;
     }
@@ -42,6 +45,11 @@ class State {
     for (const [id] of event.gone ?? []) this.messages.delete(id);
     if (event.cuts) this.cuts = event.cuts;
     for (const call of event.calls ?? []) this.calls.set(call.id, { ...this.calls.get(call.id), ...call });
+    for (const action of event.actions ?? []) {
+      const before = this.actions.get(action.id);
+      this.actions.delete(action.id);
+      this.actions.set(action.id, { ...before, ...action });
+    }
     for (const text of event.said ?? []) this.said.push({ t: event.t, text });
   }
 }
@@ -155,7 +163,7 @@ export class Film {
   }
 }
 
-/** Whether an event tells news, and not only that time passes. */
+/** Whether an event adds a line to the story. */
 export const isNews = (event) => Boolean(event.said);
 
 /** Whether a message was sent, or came to its end. */

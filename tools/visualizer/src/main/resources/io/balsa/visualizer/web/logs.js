@@ -3,7 +3,7 @@
 /** Pixels of a column and of the names of the nodes. What does not fit comes into sight by moving the slider. */
 const COLUMN = 58;
 const NAMES = 108;
-const LEAST_COLUMNS = 5;
+const LEAST_COLUMNS = 4;
 
 /** Most moments change no text, and to write one that is there already makes the browser build it anew. */
 export function write(element, text) {
@@ -49,7 +49,7 @@ export class Logs {
 
   show(state, chosen) {
     this.#shown = [state, chosen];
-    const key = [this.#width, this.#wanted, ...[...state.nodes.values()].map((node) => [node.last, node.first, node.commit, node.durable, node.applied, node.snapshots].join())];
+    const key = [this.#width, this.#wanted, ...[...state.nodes.values()].map((node) => [node.last, node.first, node.commit, node.durable, node.applied, node.snapshots, node.up, node.standing].join())];
     key.push(JSON.stringify(chosen ?? null), leaderOf(state)?.id, JSON.stringify(leaderOf(state)?.peers ?? {}));
     if (this.#seen === key.join(';') && this.#logged === state.logged) return;
     this.#seen = key.join(';');
@@ -92,6 +92,7 @@ export class Logs {
   #addRow(body, id, columns) {
     const row = body.insertRow();
     const head = element('button', { type: 'button', title: 'Shows where the log of this node ends' });
+    head.append(`Node ${id} `, element('small'));
     head.addEventListener('click', () => this.#goTo(lastOf(this.#shown[0].logs.get(id)) + Math.floor(columns / 2)));
     row.append(element('th', { scope: 'row' }));
     row.lastChild.append(head);
@@ -110,7 +111,8 @@ export class Logs {
     const log = state.logs.get(node.id) ?? new Map();
     const match = leaderOf(state)?.peers[node.id]?.[1] ?? -1;
     const snapshot = Math.max(0, ...node.snapshots);
-    write(head, `Node ${node.id}${node.role === 'DOWN' ? ' (down)' : ''}`);
+    write(head.lastChild, [node.standing, !node.up && !isGone(node) && 'down'].filter(Boolean).join(', '));
+    head.closest('tr').classList.toggle('gone', isGone(node));
     cells.forEach((button, at) => {
       const index = first + at;
       const entry = index >= node.first || node.role === 'DOWN' ? log.get(index) : undefined;
@@ -138,8 +140,24 @@ export class Logs {
 /** The last index of a log; 0 when it is empty. */
 const lastOf = (log) => Math.max(0, ...(log?.keys() ?? []));
 
+/** Whether a node was removed, and has stopped. */
+export const isGone = (node) => node.standing === 'removed' && !node.up;
+
+/** Whether a node counts in majorities. So may one whose standing is not known: journals need not name the members. */
+export const isVoting = (node) => !['joining', 'learner', 'removed'].includes(node.standing);
+
 /** Who leads in the latest term; undefined for nobody. */
 export function leaderOf(state) {
   const leaders = [...state.nodes.values()].filter((node) => node.role === 'LEADER');
   return leaders.reduce((latest, node) => (latest && latest.term > node.term ? latest : node), undefined);
 }
+
+/** The id of the node that gets a request: the leader, or else a running node, if possible one that will hear of the next leader. */
+export function contactOf(state) {
+  const nodes = [...state.nodes.values()];
+  const running = nodes.filter((node) => node.up);
+  return (leaderOf(state) ?? running.find((node) => isVoting(node) && node.trouble !== 'rejected') ?? running[0] ?? nodes[0]).id;
+}
+
+/** An id that no node has had. */
+export const newIdOf = (state) => Math.max(...state.nodes.keys()) + 1;

@@ -4,9 +4,9 @@ import { Details } from './details.js';
 import { Film, changesRole, isNews, isOfMessage } from './film.js';
 import { splitByHand } from './knife.js';
 import { Lesson } from './lesson.js';
-import { Logs, leaderOf } from './logs.js';
+import { Logs, contactOf, newIdOf, write } from './logs.js';
 import { Ring, draw } from './ring.js';
-import { runOf } from './run.js';
+import { refusalOf, runOf } from './run.js';
 import * as server from './server.js';
 import { followTexts, showCalls, showStory } from './texts.js';
 
@@ -27,16 +27,18 @@ const HINT_TO_SPLIT = ' A line drawn through the ring partitions the cluster.';
 const $ = (id) => document.getElementById(id);
 
 class Page {
+  // These four change together, when the film is there.
   run = runOf(FREE_PLAY);
   film = new Film();
   mistake = '';
+  lesson = null;
+
   /** What each mistake breaks. */
   rules = new Map();
   time = 0;
   speed = USUAL_SPEED;
   isPlaying = false;
   chosen = null;
-  lesson = null;
   /** The step that was asked for; null while the present moment says which it is. */
   askedStep = null;
   /** At the present time, events from this one on are still to come: what is done at a moment has the time of that moment. */
@@ -49,8 +51,13 @@ class Page {
 
   #lastFrame = 0;
   #isExtending = false;
-  #waits = 0;
-  #fetches = 0;
+  /** The choice whose film is on its way; null for none. Time stands still meanwhile. */
+  #loading = null;
+  /** Why the user's last wish failed, and that the server is gone; empty for neither. */
+  #complaint = '';
+  #absence = '';
+  /** What had the focus before the details got it. */
+  #opener = null;
   #asked = '';
   #isAnswered = true;
   /** The action in progress, and those that wait for it. */
@@ -62,63 +69,92 @@ class Page {
     this.logs = new Logs($('logs'), $('logs-end'), choose);
     const parts = { title: $('details-title'), actions: $('actions'), facts: $('facts') };
     this.details = new Details(parts, { act: (command) => this.act(command), choose });
+    server.onAbsence((words) => {
+      this.#absence = words;
+      document.body.classList.toggle('absent', Boolean(words));
+      this.#showProblem();
+    });
   }
 
   // The run.
 
-  /** Plays another run. Resolves when the page shows it, or does not: then something else was asked for, or it is no run. */
-  async play(run, { time = 0, event = -1, isPlaying = true } = {}) {
-    // Time stands still until the other run is there.
-    this.#waits++;
-    document.body.setAttribute('aria-busy', 'true');
-    const film = await this.#fetch(run, new Film());
-    this.#waits--;
-    document.body.setAttribute('aria-busy', String(this.#waits > 0));
-    if (!film) return false;
-    this.run = run;
-    this.film = film;
-    this.isTextEdited = false;
-    this.isPlaying = isPlaying && !film.error;
-    $('rule').textContent = this.rules.get(this.mistake) ?? '';
+  /**
+   * Fetches the film of a choice: {run, mistake, lesson, event}. Resolves to whether the page has taken it. If not, the page shows what
+   * it showed before, and says why, unless something else was chosen meanwhile. `objection` may give a reason against a film.
+   */
+  async #load(choice, objection = () => '') {
+    this.#loading = choice;
+    this.#showChoice();
+    const film = new Film();
+    const problem = await server.film(choice.run.text, choice.mistake, 0).then(
+      (answer) => (film.add(answer).length ? objection(film) : film.error),
+      ({ message }) => message,
+    );
+    if (this.#loading !== choice) return false;
+    this.#loading = null;
+    if (problem) this.#complain(problem);
+    else this.#take(choice, film);
+    this.#showChoice();
+    return !problem;
+  }
+
+  #take({ run, mistake, lesson }, film) {
+    Object.assign(this, { run, mistake, lesson, film, isTextEdited: false });
+    this.#asked = '';
+    $('caption').hidden = !lesson;
+    $('done').hidden = Boolean(lesson) || !run.can('heal');
+    $('start-over').disabled = !run.can('heal');
+    $('rule').hidden = !mistake;
+    $('rule-text').textContent = this.rules.get(mistake) ?? '';
     $('message').disabled = $('message-back').disabled = film.find(-1, 1, isOfMessage) < 0;
     for (const button of $('cluster-actions').children) button.disabled = !run.can(button.dataset.command);
     this.#mark();
-    // Of a run that broke, its end is what one wants to see.
-    if (event < 0) this.goTo(film.error ? film.end : time);
-    else this.goToEvent(Math.min(event, film.length - 1));
-    return true;
   }
 
-  /** Null when another run was asked for meanwhile, or there is none. */
-  async #fetch(run, film) {
-    const fetch = ++this.#fetches;
-    try {
-      const answer = await server.film(run.text, this.mistake, film.length);
-      if (fetch !== this.#fetches) return null;
-      film.add(answer);
-      this.#complain(film.error);
-      return film;
-    } catch (problem) {
-      if (fetch === this.#fetches) this.#complain(problem.message);
-      return null;
-    }
+  #showChoice() {
+    const { mistake, lesson } = this.#loading ?? this;
+    $('lesson').value = lesson?.name ?? '';
+    $('mistake').value = mistake;
+    document.body.setAttribute('aria-busy', String(Boolean(this.#loading)));
+    this.#remember();
   }
 
   #complain(problem) {
+    this.#complaint = problem;
+    this.#showProblem();
+  }
+
+  /** What a mistake breaks is told when it happens. */
+  #showProblem() {
+    const isToCome = this.mistake && this.time < this.film.end;
+    const problem = this.#absence || this.#complaint || (isToCome ? '' : this.film.error);
     $('error').hidden = !problem;
-    $('error').textContent = problem;
+    write($('error'), problem);
   }
 
   async #extend() {
-    const isNear = this.film.end - this.time < AHEAD_SECONDS * Math.max(1, this.speed);
-    if (this.#isExtending || !isNear || !this.run.isOpen || this.film.error || this.lesson) return;
+    const { film } = this;
+    const isNear = film.end - this.time < AHEAD_SECONDS * Math.max(1, this.speed);
+    if (this.#isExtending || !isNear || !this.#goesOn) return;
     this.#isExtending = true;
     const longer = this.run.longer();
-    if (await this.#fetch(longer, this.film)) {
+    try {
+      const answer = await server.film(longer.text, this.mistake, film.length);
+      if (film !== this.film) return;
+      film.add(answer);
       this.run = longer;
       this.#mark();
+    } catch (problem) {
+      if (film === this.film) this.#complain(problem.message);
+      await server.pause();
+    } finally {
+      this.#isExtending = false;
     }
-    this.#isExtending = false;
+  }
+
+  /** Whether there is more to play than the film has. */
+  get #goesOn() {
+    return this.run.isOpen && !this.film.error && !this.lesson;
   }
 
   /**
@@ -127,29 +163,27 @@ class Page {
    */
   async act(command) {
     if (this.#actions.push(command) > 1) return;
+    this.#complain('');
+    const queue = this.#actions;
     try {
-      for (const next of this.#actions) {
-        if (!(await this.#perform(typeof next === 'function' ? next(this.film.stateAt(this.event)) : next))) break;
-      }
+      for (const next of queue) await this.#perform(typeof next === 'function' ? next(this.film.stateAt(this.event)) : next);
     } finally {
-      this.#actions = [];
+      queue.length = 0;
     }
   }
 
-  /** Resolves to whether the page shows the result. */
   async #perform(command) {
     const run = this.run.act(this.film, this, command);
     if (!run) {
       this.#complain(`This run cannot be changed by '${command}'. In free play and in lessons it can be done.`);
-      return false;
+      return;
     }
-    this.#leaveLesson();
-    if (!(await this.play(run, { time: this.time + MILLISECOND, isPlaying: this.isPlaying }))) return false;
+    if (!(await this.#load({ run, mistake: this.mistake, lesson: null, event: -1 }, (film) => refusalOf(film, command)))) return;
     // What was done is seen at once, also while time stands still.
-    const goesOn = this.film.lines.at(-1);
+    const goesOn = !this.film.error && this.film.lines.at(-1);
     if (goesOn) this.goToEvent(goesOn.event - 1);
+    else this.goTo(this.time + MILLISECOND);
     this.#remember();
-    return true;
   }
 
   // Time.
@@ -180,6 +214,12 @@ class Page {
     this.#remember();
   }
 
+  /** Plays or pauses. At its end a run begins again. */
+  toggle() {
+    if (!this.isPlaying && this.time === this.film.end && !this.#goesOn) this.goTo(0);
+    this.setPlaying(!this.isPlaying);
+  }
+
   /** To the next event in a direction that passes a test. */
   step(direction, test) {
     this.isPlaying = false;
@@ -192,11 +232,11 @@ class Page {
     requestAnimationFrame((next) => this.frame(next));
     const passed = Math.min(0.1, (now - this.#lastFrame) / 1000);
     this.#lastFrame = now;
-    if (this.isPlaying && this.#waits === 0) {
+    if (this.isPlaying && !this.#loading) {
       const end = Math.min(this.stop.time, this.film.end);
       this.time = Math.min(end, this.time + passed * this.speed);
       this.limit = this.time === this.stop.time ? this.stop.event : Infinity;
-      const isOver = this.time === this.stop.time || !this.run.isOpen || this.film.error || this.lesson;
+      const isOver = this.time === this.stop.time || !this.#goesOn;
       if (this.time === end && isOver) {
         this.stop = { time: Infinity, event: Infinity };
         this.setPlaying(false);
@@ -208,10 +248,17 @@ class Page {
 
   // What is seen.
 
+  /** Shows the details of something, and gives them the keyboard. Null closes them, and gives it back. */
   choose(thing) {
+    if (!$('details').contains(document.activeElement)) this.#opener = document.activeElement;
     this.chosen = thing;
-    if (thing.kind === 'message') this.isPlaying = false;
+    if (thing?.kind === 'message') this.isPlaying = false;
     this.show();
+    (thing ? $('details-title') : this.#opener)?.focus({ preventScroll: true });
+    $('details').scrollTop = 0;
+    // In a narrow window the details cover the lower part of the page.
+    if (getComputedStyle($('details')).position === 'sticky') $(thing.kind === 'entry' ? 'logs' : 'ring').scrollIntoView({ block: 'nearest' });
+    if (!this.isPlaying) this.#remember();
   }
 
   show() {
@@ -222,8 +269,11 @@ class Page {
     this.logs.show(state, this.chosen);
     showStory($('story'), state.said, this.film);
     showCalls($('calls'), state.calls);
+    showCalls($('outcomes'), state.actions, this.isPlaying ? 'waits' : 'waits for time to pass: press Play');
+    $('details').classList.toggle('open', Boolean(this.chosen));
     this.#askWhy(index, this.details.show(state, this.chosen, this.run));
     this.#showTime();
+    this.#showProblem();
     if (this.lesson) this.#showCaption();
     followTexts();
   }
@@ -260,24 +310,21 @@ class Page {
   #mark() {
     const at = (time, kind) => draw('line', { class: kind, x1: 0, x2: 0, y1: 0, y2: 10, transform: `translate(${(1000 * time) / (this.film.end || 1)})`, 'stroke-width': 3 });
     const marks = [];
+    const standings = new Map();
     for (const event of this.film) {
-      if (Object.values(event.nodes ?? {}).some((node) => node.role === 'LEADER')) marks.push(at(event.t, 'LEADER'));
-      if (Object.values(event.nodes ?? {}).some((node) => node.role === 'DOWN')) marks.push(at(event.t, 'bad'));
+      for (const [id, { role, standing = standings.get(id) }] of Object.entries(event.nodes ?? {})) {
+        standings.set(id, standing);
+        if (role === 'LEADER') marks.push(at(event.t, 'LEADER'));
+        if (role === 'DOWN' && standing !== 'removed') marks.push(at(event.t, 'bad'));
+      }
     }
     for (const { text, from } of this.film.lines) if (!/^(run|settle|cluster|load|status|log)\b/.test(text)) marks.push(at(from, 'done'));
     $('marks').replaceChildren(...marks);
+    $('to-end').hidden = !this.film.error;
+    $('to-end').textContent = `Go to the failure at ${this.film.timeInWords(this.film.end)}`;
   }
 
   // Lessons.
-
-  async learn(lesson, event = -1) {
-    this.mistake = '';
-    $('mistake').value = '';
-    this.lesson = lesson;
-    $('lesson').value = lesson.name;
-    await this.play(runOf(lesson.text), { event, isPlaying: false });
-    if (event < 0) this.goToStep(0);
-  }
 
   /** Plays what a step is about, and stops before the next. */
   goToStep(step) {
@@ -288,16 +335,9 @@ class Page {
     this.setPlaying(true);
   }
 
-  #leaveLesson() {
-    this.lesson = null;
-    $('lesson').value = '';
-    $('caption').hidden = true;
-  }
-
   #showCaption() {
     const step = this.askedStep ?? this.lesson.stepAt(this.film, this.event);
     const { steps, title } = this.lesson;
-    $('caption').hidden = false;
     $('caption-title').textContent = title;
     $('caption-text').textContent = steps[step].words;
     $('caption-place').textContent = `${step + 1} of ${steps.length}`;
@@ -308,28 +348,47 @@ class Page {
 
   // Links.
 
-  /** The address says what is seen: a lesson, or the text of the run; the mistake; the time. */
+  /** The address says what is seen, or is being loaded: a lesson, or the text of the run; the mistake; the time, unless it has just begun. */
   #remember() {
-    const address = new URLSearchParams();
-    if (this.lesson) address.set('lesson', this.lesson.name);
-    else address.set('run', this.run.text);
-    if (this.mistake) address.set('mistake', this.mistake);
-    address.set('event', this.event);
+    const isBeginning = this.isPlaying && this.time === this.film.beginning;
+    const { run, mistake, lesson } = this.#loading ?? this;
+    const event = this.#loading?.event ?? (isBeginning ? -1 : this.event);
+    const address = new URLSearchParams(lesson ? { lesson: lesson.name } : { run: run.text });
+    if (mistake) address.set('mistake', mistake);
+    if (event >= 0) address.set('event', event);
     history.replaceState(null, '', `#${address}`);
   }
 
+  /** Shows what the parameters of an address name. */
   async open(address, lessons) {
     const lesson = lessons.find(({ name }) => name === address.get('lesson'));
-    const event = Number(address.get('event') ?? -1);
-    if (lesson) {
-      await this.learn(lesson, event);
-      return;
+    const isUnknown = address.has('lesson') && !lesson;
+    this.#complain(isUnknown ? `There is no lesson '${address.get('lesson')}'. This is free play.` : '');
+    const text = lesson?.text ?? address.get('run') ?? FREE_PLAY;
+    const event = !isUnknown && /^\d+$/.test(address.get('event')) ? +address.get('event') : -1;
+    const mistake = lesson ? '' : (address.get('mistake') ?? '');
+    if (await this.#begin({ run: runOf(text), mistake, lesson, event })) return;
+    // There is no earlier run to go on showing. The text stays, so that it can be corrected.
+    if (!this.film.length && !this.#loading && (await this.#begin({ run: runOf(FREE_PLAY), mistake: '', lesson: null, event: -1 }))) {
+      this.isTextEdited = true;
+      $('text').value = text;
     }
-    this.#leaveLesson();
-    this.mistake = address.get('mistake') ?? '';
-    $('mistake').value = this.mistake;
-    const text = address.get('run');
-    await this.play(runOf(text ?? FREE_PLAY), { event, isPlaying: event < 0 });
+  }
+
+  async #begin(choice) {
+    // Actions that wait were meant for the run before.
+    this.#actions.length = 0;
+    this.#actions = [];
+    if (!(await this.#load(choice))) return false;
+    // Of a run that broke by itself, its end is what one wants to see.
+    const isBroken = this.film.error && !this.mistake;
+    this.chosen = null;
+    this.isPlaying = choice.event < 0 && !isBroken;
+    if (choice.event >= 0) this.goToEvent(Math.min(choice.event, this.film.length - 1));
+    else if (this.lesson) this.goToStep(0);
+    else this.goTo(isBroken ? this.film.end : 0);
+    this.#remember();
+    return true;
   }
 }
 
@@ -342,13 +401,20 @@ async function begin() {
   const [texts, mistakes] = await Promise.all([server.lessons(), server.mistakes()]);
   const lessons = texts.map((text) => new Lesson(text));
   addOptions($('lesson'), lessons);
-  addOptions($('mistake'), mistakes);
+  for (const [label, ofTopic] of Map.groupBy(mistakes, ({ topic }) => topic)) {
+    addOptions($('mistake').appendChild(Object.assign(document.createElement('optgroup'), { label })), ofTopic);
+  }
   page.rules = new Map(mistakes.map(({ name, rule }) => [name, rule]));
   for (const speed of SPEEDS) $('speed').append(new Option(speed === 1 ? 'real time' : `${speed} ×`, speed, speed === USUAL_SPEED, speed === USUAL_SPEED));
 
   const on = (id, what, listener) => $(id).addEventListener(what, listener);
-  const open = () => page.open(new URLSearchParams(location.hash.slice(1)), lessons);
-  on('play', 'click', () => page.setPlaying(!page.isPlaying));
+  const open = (parameters) => page.open(new URLSearchParams(parameters), lessons);
+  const openLesson = () => open($('lesson').value ? { lesson: $('lesson').value } : {});
+  const openMistake = () => {
+    const mistake = mistakes.find(({ name }) => name === $('mistake').value);
+    open(mistake ? { mistake: mistake.name, run: mistake.text } : {});
+  };
+  on('play', 'click', () => page.toggle());
   on('back', 'click', () => page.step(-1, () => true));
   on('forward', 'click', () => page.step(1, () => true));
   on('message-back', 'click', () => page.step(-1, isOfMessage));
@@ -359,19 +425,15 @@ async function begin() {
     page.goTo(Number($('clock').value));
   });
   on('speed', 'change', () => (page.speed = Number($('speed').value)));
-  on('lesson', 'change', () => {
-    const lesson = lessons.find(({ name }) => name === $('lesson').value);
-    if (lesson) page.learn(lesson);
-    else page.open(new URLSearchParams(), lessons);
-  });
-  on('mistake', 'change', () => {
-    const mistake = mistakes.find(({ name }) => name === $('mistake').value);
-    page.open(new URLSearchParams(mistake ? { mistake: mistake.name, run: mistake.text } : {}), lessons);
-  });
+  on('lesson', 'change', openLesson);
+  on('mistake', 'change', openMistake);
+  on('start-over', 'click', () => ($('lesson').value ? openLesson() : openMistake()));
+  on('to-end', 'click', () => page.step(1, () => false));
+  on('close', 'click', () => page.choose(null));
   on('caption-back', 'click', () => page.goToStep(page.caption - 1));
   on('caption-next', 'click', () => page.goToStep(page.caption + 1));
   for (const edit of ['input', 'change']) on('text', edit, () => (page.isTextEdited = true));
-  on('play-text', 'click', () => page.open(new URLSearchParams({ run: $('text').value }), lessons));
+  on('play-text', 'click', () => open({ run: $('text').value, mistake: $('mistake').value }));
   on('share', 'click', async () => {
     page.setPlaying(false);
     const isCopied = await navigator.clipboard?.writeText(location.href).then(() => true, () => false);
@@ -384,23 +446,29 @@ async function begin() {
     root.dataset.theme = (root.dataset.theme ?? (isDark ? 'dark' : 'light')) === 'dark' ? 'light' : 'dark';
   });
   const inCluster = {
-    Write: (leader) => `write ${leader} r1=${page.film.length % 1000}`,
+    Write: (contact) => `write ${contact} r1=${page.film.length % 1000}`,
     'Partition 1,2': () => 'partition 1,2',
-    'Add node': (leader, next) => `join ${next}\nchange ${leader} add=${next}`,
+    'Add node': (contact, next) => `join ${next}\nchange ${contact} add=${next}`,
     Heal: () => 'heal',
   };
   for (const [words, command] of Object.entries(inCluster)) {
     const button = Object.assign(document.createElement('button'), { type: 'button', textContent: words });
     button.dataset.command = command(1, 9);
-    button.addEventListener('click', () => page.act((state) => command(leaderOf(state)?.id ?? 1, Math.max(...state.nodes.keys()) + 1)));
+    button.addEventListener('click', () => page.act((state) => command(contactOf(state), newIdOf(state))));
     $('cluster-actions').append(button);
   }
   splitByHand($('ring'), page.ring, (nodes) => page.act(`partition ${nodes}`));
   document.addEventListener('keydown', (event) => {
-    const isTyping = /^(INPUT|TEXTAREA|SELECT)$/.test(event.target.tagName) || (event.key === ' ' && event.target.tagName === 'BUTTON');
-    if (isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
+    // Lists of choices keep the arrows up and down, and enter.
+    const isTaken = event.target.matches(event.key === ' ' ? 'textarea, button' : 'textarea, #logs-end');
+    if (isTaken || event.ctrlKey || event.metaKey || event.altKey) return;
     const test = event.shiftKey ? changesRole : () => true;
-    const keys = { ' ': () => page.setPlaying(!page.isPlaying), ArrowLeft: () => page.step(-1, test), ArrowRight: () => page.step(1, test) };
+    const keys = {
+      ' ': () => page.toggle(),
+      ArrowLeft: () => page.step(-1, test),
+      ArrowRight: () => page.step(1, test),
+      Escape: () => page.choose(null),
+    };
     if (keys[event.key]) {
       event.preventDefault();
       keys[event.key]();
@@ -408,9 +476,9 @@ async function begin() {
   });
   // After a click of the mouse the space bar plays again, and does not click once more.
   document.addEventListener('click', (event) => event.detail && event.target.closest('button')?.blur());
-  addEventListener('hashchange', open);
-  await open();
+  addEventListener('hashchange', ({ newURL }) => open(new URL(newURL).hash.slice(1)));
   requestAnimationFrame((now) => page.frame(now));
+  open(location.hash.slice(1));
 }
 
 begin();

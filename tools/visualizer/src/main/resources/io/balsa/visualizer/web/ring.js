@@ -1,13 +1,15 @@
 /** The cluster as a ring: nodes, links, and messages under way. */
 
-import { leaderOf, write } from './logs.js';
+import { isGone, isVoting, write } from './logs.js';
 
 const NAMESPACE = 'http://www.w3.org/2000/svg';
 const CENTER = { x: 260, y: 260 };
-const RADIUS = 192;
+const LEAST_RADIUS = 192;
 const SIZE = 54;
-/** How far around the ring a client stands that is in no node's process. */
-const OUTSIDE = 1.27;
+/** From the centre of a node to beyond its timer. */
+const ROOM = 68;
+/** How far from its node a client stands that is in no node's process. */
+const OUTSIDE = 52;
 
 export function draw(name, attributes = {}, ...children) {
   const element = document.createElementNS(NAMESPACE, name);
@@ -39,7 +41,7 @@ export class Ring {
   #choose;
   #places = new Map();
   #nodes = new Map();
-  #links = new Map();
+  #links = [];
   #messages = new Map();
   #layers = ['links', 'nodes', 'messages'].map((name) => draw('g', { class: name }));
 
@@ -51,14 +53,18 @@ export class Ring {
   }
 
   #layOut(ids) {
+    // The picture grows until neighbours do not touch.
+    const radius = Math.max(LEAST_RADIUS, ROOM / Math.sin(Math.PI / Math.max(2, ids.length)));
+    const half = radius + ROOM;
+    this.#svg.setAttribute('viewBox', `${CENTER.x - half} ${CENTER.y - half} ${2 * half} ${2 * half}`);
     this.#places.clear();
     ids.forEach((id, at) => {
       const angle = (2 * Math.PI * at) / ids.length - Math.PI / 2;
-      this.#places.set(id, { x: CENTER.x + RADIUS * Math.cos(angle), y: CENTER.y + RADIUS * Math.sin(angle) });
+      this.#places.set(id, { x: CENTER.x + radius * Math.cos(angle), y: CENTER.y + radius * Math.sin(angle) });
     });
     this.#layers.forEach((layer) => layer.replaceChildren());
     this.#nodes.clear();
-    this.#links.clear();
+    this.#links = [];
     this.#messages.clear();
     ids.forEach((from) => ids.filter((to) => to > from).forEach((to) => this.#addLink(from, to)));
     ids.forEach((id) => this.#addNode(id));
@@ -73,9 +79,9 @@ export class Ring {
     const back = draw('line', { class: 'link', x1: b.x, y1: b.y, x2: middle.x, y2: middle.y });
     const choose = () => this.#choose({ kind: 'link', from, to });
     const reach = asButton(draw('line', { class: 'reach', ...ends }), `Link between node ${from} and node ${to}`, choose);
-    this.#links.set(`${from}>${to}`, there);
-    this.#links.set(`${to}>${from}`, back);
-    this.#layers[0].append(there, back, reach);
+    const group = draw('g', {}, there, back, reach);
+    this.#links.push({ from, to, group, there, back });
+    this.#layers[0].append(group);
   }
 
   #addNode(id) {
@@ -84,7 +90,7 @@ export class Ring {
       body: draw('circle', { class: 'body', r: SIZE }),
       patience: draw('circle', { class: 'patience', r: SIZE + 8, pathLength: 100, transform: 'rotate(-90)' }),
       name: draw('text', { y: -22 }),
-      role: draw('text', { y: -3, class: 'small' }),
+      role: draw('text', { y: -3, class: 'small standing' }),
       term: draw('text', { y: 15, class: 'small' }),
       vote: draw('text', { y: 33, class: 'small' }),
     };
@@ -99,24 +105,27 @@ export class Ring {
   show(state, time, chosen) {
     const ids = [...state.nodes.keys()];
     if (ids.join() !== [...this.#places.keys()].join()) this.#layOut(ids);
-    const learners = leaderOf(state)?.members.learners ?? [];
-    for (const node of state.nodes.values()) this.#showNode(node, time, chosen, learners.includes(node.id));
+    for (const node of state.nodes.values()) this.#showNode(node, time, chosen);
     const cut = new Set(state.cuts.map(([from, to]) => `${from}>${to}`));
-    for (const [name, line] of this.#links) line.classList.toggle('cut', cut.has(name));
+    for (const { from, to, group, there, back } of this.#links) {
+      set(group, 'display', isGone(state.nodes.get(from)) || isGone(state.nodes.get(to)) ? 'none' : 'inline');
+      there.classList.toggle('cut', cut.has(`${from}>${to}`));
+      back.classList.toggle('cut', cut.has(`${to}>${from}`));
+    }
     this.#showMessages(state, time, chosen);
   }
 
-  #showNode(node, time, chosen, isLearner) {
+  #showNode(node, time, chosen) {
     const { group, patience, role, term, vote } = this.#nodes.get(node.id);
     const isChosen = chosen?.kind === 'node' && chosen.id === node.id;
-    const part = node.paused ? 'stands still' : isLearner && node.up ? 'learner' : ROLES[node.role];
-    set(group, 'class', `node ${node.role}${isChosen ? ' chosen' : ''}${node.trouble ? ' troubled' : ''}`);
-    write(role, part);
-    write(term, `term ${node.term}`);
-    write(vote, node.trouble || (node.vote ? `voted ${node.vote}` : ''));
+    const [first, last] = wordsOf(node);
+    set(group, 'class', `node ${node.role} ${node.standing ?? ''}${isChosen ? ' chosen' : ''}${node.trouble ? ' troubled' : ''}`);
+    write(role, first);
+    write(term, isGone(node) || node.standing === 'joining' ? '' : `term ${node.term}`);
+    write(vote, node.trouble || last);
     // Whoever speaks to the browser says what is seen.
     set(group, 'aria-label', [`Node ${node.id}`, role.textContent, term.textContent, vote.textContent].filter(Boolean).join(', '));
-    const left = node.campaigns === null ? 0 : Math.max(0, node.campaigns - time);
+    const left = node.campaigns === null || !isVoting(node) || node.trouble === 'rejected' ? 0 : Math.max(0, node.campaigns - time);
     set(patience, 'stroke-dasharray', `${Math.min(100, Math.round(left * 100))} 200`);
   }
 
@@ -181,8 +190,16 @@ export class Ring {
   #endOf(id, other) {
     const place = this.#places.get(id > 0 ? id : other);
     if (!place || id > 0) return place;
-    return { x: CENTER.x + (place.x - CENTER.x) * OUTSIDE, y: CENTER.y + (place.y - CENTER.y) * OUTSIDE };
+    const farther = 1 + OUTSIDE / Math.hypot(place.x - CENTER.x, place.y - CENTER.y);
+    return { x: CENTER.x + (place.x - CENTER.x) * farther, y: CENTER.y + (place.y - CENTER.y) * farther };
   }
+}
+
+/** What stands above and below the term of a node. A voter is named by its role, any other node by its standing. */
+function wordsOf(node) {
+  const role = node.paused ? 'stands still' : ROLES[node.role];
+  if (!node.standing || node.standing === 'voter') return [role, node.vote ? `voted ${node.vote}` : ''];
+  return [node.standing, role === 'follower' || isGone(node) ? '' : role];
 }
 
 /** How much of its way a message has behind it, from 0 to 1. */

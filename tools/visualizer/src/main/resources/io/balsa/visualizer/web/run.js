@@ -75,6 +75,8 @@ const ACTIONS = [
   [/^transfer \d+ (\d+)$/, 'transfer successor=$1'],
   [/^change \d+ remove=(\d+)$/, 'remove node=$1'],
   [/^join \d+\nchange \d+ add=(\d+)$/, 'add node=$1'],
+  [/^join \d+\nchange \d+ add=(\d+) remove=(\d+)$/, 'replace node=$2 by=$1'],
+  [/^readmit \d+ (\d+)$/, 'readmit node=$1'],
 ];
 
 /** A plan of the simulator, on one line: `seed=7 nodes=5; 0.350s crash node=2`. Its end is part of it. */
@@ -127,6 +129,12 @@ class JournalRun {
   act() {
     return null;
   }
+}
+
+/** Why the simulator did not follow a command of a scenario; empty if it did. */
+export function refusalOf(film, command) {
+  const [, line, reason] = /^line:\d+: '(.*?)': (.*?)(?: \(usage: .*)?$/s.exec(film.error) ?? [];
+  return command.split('\n').includes(line) ? `'${line}' was not done: ${reason}` : '';
 }
 
 export function runOf(text) {

@@ -1,4 +1,4 @@
-/** What happened, and what clients asked, as lists that grow at their end. */
+/** What happened, what was done and what clients asked, as lists that grow at their end. */
 
 const MOST_LINES = 200;
 
@@ -39,14 +39,8 @@ function fill(list, wanted, build) {
   grown.add(list);
 }
 
-/** Calls have a list of their own. */
-const isStory = ({ text }) => !/^client \d+ (asks|learns|never learns)/.test(text);
-
 export function showStory(list, said, film) {
-  const lines = [];
-  for (let at = said.length - 1; at >= 0 && lines.length < MOST_LINES; at--) {
-    if (isStory(said[at])) lines.unshift({ ...said[at], key: `${said[at].t} ${said[at].text}` });
-  }
+  const lines = said.slice(-MOST_LINES).map((line) => ({ ...line, key: `${line.t} ${line.text}` }));
   fill(list, lines, ({ t, text }) => {
     const item = document.createElement('li');
     item.append(make('time', film.timeInWords(t)), text);
@@ -54,11 +48,13 @@ export function showStory(list, said, film) {
   });
 }
 
-export function showCalls(list, calls) {
-  const lines = [...calls.values()].slice(-MOST_LINES).map((call) => ({ ...call, key: `${call.id} ${call.state}` }));
-  fill(list, lines, ({ node, asks, state, told }) => {
+/** Calls of clients, or actions. `waiting` is what one says that has no outcome yet. */
+export function showCalls(list, calls, waiting = 'waits') {
+  const lines = [...calls.values()].slice(-MOST_LINES).map((call) => ({ ...call, key: `${call.id} ${call.asks} ${call.told || waiting}` }));
+  fill(list, lines, ({ id, node, asks, state, told }) => {
     const item = document.createElement('li');
-    item.append(`${asks} through ${node ? `node ${node}` : 'the network'}: `, make('span', told || 'waits', state));
+    const way = node ? ` through node ${node}` : id > 0 ? ' through the network' : '';
+    item.append(`${asks}${way}: `, make('span', told || waiting, state));
     return item;
   });
 }

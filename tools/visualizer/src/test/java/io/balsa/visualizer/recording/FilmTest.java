@@ -16,6 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
 class FilmTest {
     private static final Path LESSONS = Path.of("src/main/resources/io/balsa/visualizer/lessons");
     private static final String RUN = "cluster nodes=3 delay-ms=30\nload 100ms\nrun 3s\ncrash 1\nrun ";
+    private static final String LED = "cluster nodes=3 delay-ms=30\ncampaign 1\nrun 300ms\n";
+    private static final String PURGING = "cluster nodes=3 delay-ms=30 snapshot-bytes=100 snapshot-every=1000\n";
 
     private static int eventsOf(String film) {
         return film.split("\\{\"t\":", -1).length - 1;
@@ -148,6 +150,79 @@ class FilmTest {
         assertThat(whyAtTheEnd(elected + "join 4\nchange 1 add=4\nrun 3s\n", "node 1"))
                 .contains("with the votes of nodes 1 and 2.", "members have changed since")
                 .doesNotContain("must never be");
+    }
+
+    /** The entries that changed the members, and the first of the leader's term, are in a snapshot by now. */
+    @Test
+    void anElectionIsExplainedAlsoWhenTheLogIsPurged() {
+        String run = PURGING + "crash 3\ncampaign 1\nrun 300ms\nstart 3\nrun 200ms\njoin 4\nchange 1 add=4\nrun 1s\n";
+        assertThat(whyAtTheEnd(run + "grow 1 30\nrun 1s\n", "node 1"))
+                .contains("a majority of nodes 1, 2 and 3", "members have changed since")
+                .doesNotContain("must never be");
+    }
+
+    @Test
+    void aVoteIsRememberedWhenItsVoterHasForgottenIt() {
+        assertThat(whyAtTheEnd(LED + "wipe 2\nwipe 3\nstart 2\nstart 3\n", "node 1"))
+                .contains("with the votes of nodes 1, 2 and 3, a majority");
+    }
+
+    /** Node 3 has entry 2, and never hears that it is committed. The others purge it. */
+    @Test
+    void anEntryIsExplainedAlsoWhenTheOthersHavePurgedIt() {
+        String run = PURGING + "campaign 1\nrun 300ms\nwrite 1 r1=5\nrun 45ms\nisolate 3\ngrow 1 30\nrun 1s\n";
+        assertThat(whyAtTheEnd(run, "entry 1 2")).contains("a snapshot reflects it");
+        assertThat(whyAtTheEnd(run, "entry 3 2")).contains("is committed; node 3 has not been told yet");
+        assertThat(whyAtTheEnd(run, "entry 3 1")).contains("is committed, on the disk of nodes 1, 2 and 3");
+    }
+
+    /** Node 2 begins term 2, and nobody hears of it. */
+    @Test
+    void aLeaderThatOnlyAMinorityHasLeftStillCommits() {
+        String run = "cluster nodes=5 delay-ms=30\ncampaign 1\nrun 300ms\ncut 2>*\ntransfer 1 2\nrun 100ms\n";
+        assertThat(whyAtTheEnd(run, "node 1"))
+                .contains("leads term 1", "later term of node 2")
+                .doesNotContain("can commit no");
+    }
+
+    @Test
+    void theStoryTellsThatAnEntryIsReplacedAlsoByASnapshot() {
+        String lost = PURGING + "campaign 1\nrun 300ms\nisolate 1\nwrite 1 r1=5\nrun 3s\n";
+        String replaced = "node 1 drops entry 2 (r1=5) of term 1: the leader's log replaces it";
+        assertThat(Film.of(lost + "heal\nrun 2s\n", 0)).containsOnlyOnce(replaced);
+        assertThat(Film.of(lost + "grow 2 30\nheal\nrun 2s\n", 0))
+                .containsOnlyOnce(replaced)
+                .contains("node 1 installs a snapshot");
+    }
+
+    @Test
+    void theStoryTellsTheOutcomeOfEachRequest() {
+        String film = Film.of(LED + "join 4\nchange 1 add=4\nrun 1ms\nchange 1 remove=2\nrun 1s\n", 0);
+        assertThat(film.substring(film.indexOf("\"events\":")))
+                .containsSubsequence(
+                        "node 1 is asked to add node 4",
+                        "the request to remove node 2 is refused: another change is in progress",
+                        "the request to add node 4 is done")
+                .doesNotContain("MembershipChange");
+    }
+
+    @Test
+    void theStandingOfANodeFollowsTheConfiguration() throws IOException {
+        String joined = lesson("joint-change.txt", "\n# Node 1 is asked");
+        String replaced = joined + "\nchange 1 add=4 remove=3\nrun 3s\n";
+        assertThat(Film.of(replaced, 0))
+                .containsSubsequence("node 4 is now a learner", "node 3 is now leaving", "node 3 is now removed")
+                .contains("node 4 is now a voter");
+        assertThat(whyAtTheEnd(joined, "node 4")).contains("no member yet");
+        assertThat(whyAtTheEnd(replaced, "node 3")).contains("was removed").doesNotContain("could not start");
+    }
+
+    /** The leader dies while node 4 catches up, so no configuration ever names it. */
+    @Test
+    void aNodeWhoseAdditionFailedIsNotRemoved() {
+        assertThat(Film.of(LED + "join 4\nchange 1 add=4\nrun 20ms\ncrash 1\nrun 3s\n", 0))
+                .containsSubsequence("node 4 is now a learner", "node 4 is now joining")
+                .doesNotContain("is now removed");
     }
 
     @Test

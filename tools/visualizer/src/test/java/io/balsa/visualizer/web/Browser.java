@@ -84,6 +84,10 @@ final class Browser implements AutoCloseable {
         driver.get(address);
     }
 
+    void reload() {
+        driver.navigate().refresh();
+    }
+
     String address() {
         return Objects.requireNonNull(driver.getCurrentUrl());
     }
@@ -93,6 +97,12 @@ final class Browser implements AutoCloseable {
         WebElement element = driver.findElement(By.cssSelector(selector));
         driver.executeScript("arguments[0].scrollIntoView({block: 'center'})", element);
         element.click();
+    }
+
+    void doubleClick(String selector) {
+        new Actions(driver)
+                .doubleClick(driver.findElement(By.cssSelector(selector)))
+                .perform();
     }
 
     /** Draws a line with the mouse, between two places given in parts of an element's width and height, 0 to 1. */
@@ -121,6 +131,11 @@ final class Browser implements AutoCloseable {
 
     void press(String selector, Keys key) {
         driver.findElement(By.cssSelector(selector)).sendKeys(key);
+    }
+
+    /** Wherever the focus is. */
+    void press(Keys... keys) {
+        new Actions(driver).sendKeys(keys).perform();
     }
 
     String text(String selector) {

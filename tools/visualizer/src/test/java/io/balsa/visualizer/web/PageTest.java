@@ -8,26 +8,16 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The page of {@code balsa visualize}, as people use it. */
 @Tag("thorough")
-class PageTest {
-    /** Only detects a hang. Each action replays the whole run, which takes half a minute on a saturated machine, and actions queue. */
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
-
+class PageTest extends PageFixture {
     /** What the logs show, a line for each node. */
     private static final String LOGS = "return [...document.querySelectorAll('#logs tbody tr')].map(row =>"
             + " [...row.querySelectorAll('td button:not([hidden])')].map(b => b.textContent).join(' ')).join('\\n')";
@@ -37,45 +27,6 @@ class PageTest {
 
     private static final Map<String, Object> PHONE =
             Map.of("width", 360, "height", 700, "deviceScaleFactor", 2, "mobile", true);
-
-    /** A browser of its own for each test would take most of the time. */
-    private static Browser browser;
-
-    @TempDir
-    private static Path folder;
-
-    private Site site;
-
-    @BeforeAll
-    static void openBrowser() {
-        browser = Browser.open(folder.resolve("screen"));
-    }
-
-    @AfterAll
-    static void closeBrowser() {
-        if (browser != null) {
-            browser.close();
-        }
-    }
-
-    @BeforeEach
-    void open() throws IOException {
-        site = Site.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    }
-
-    @AfterEach
-    void close() {
-        browser.goTo("about:blank");
-        site.close();
-    }
-
-    private String home() {
-        return "http://127.0.0.1:" + site.port() + "/";
-    }
-
-    private static void awaitText(Browser browser, String selector, String text) {
-        await(text).atMost(PATIENCE).until(() -> browser.text(selector).contains(text));
-    }
 
     /** A new user's first minute: clicks on the leader, cuts it off, sees another one elected, and mends the links. */
     @Test
@@ -97,12 +48,6 @@ class PageTest {
                     && logs.getFirst().contains("term 2")
                     && logs.stream().distinct().count() == 1;
         });
-    }
-
-    private static void press(String text) {
-        String button = "[...document.querySelectorAll('#actions button')].find(b => b.textContent === '" + text + "')";
-        await(text).atMost(PATIENCE).until(() -> Boolean.TRUE.equals(browser.run("return !!" + button)));
-        browser.run(button + ".click()");
     }
 
     /** All three clicks come before the server has answered the first. */

@@ -1,0 +1,184 @@
+package io.balsa.visualizer.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.visualizer.recording.JournalFilm;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The page says who is a member, gives each action an outcome, and says nothing false. */
+@Tag("thorough")
+class PageTruthTest extends PageFixture {
+    private static String row(int node) {
+        return browser.text("#logs tbody tr:nth-child(" + node + ") th");
+    }
+
+    private static String fact(String name) {
+        return String.valueOf(browser.run("return [...document.querySelectorAll('#facts dt')].find(dt =>"
+                + " dt.textContent === '" + name + "')?.nextSibling.textContent"));
+    }
+
+    @Test
+    void aRemovalDuringAnAdditionIsRefusedAndThePageSaysWhy() {
+        freePlayAt(2);
+        act("Add node");
+        act(1, "Remove member");
+        assertThat(browser.text("#outcomes")).containsPattern("remove node 1 through node .: waits for time to pass");
+        seek(5);
+        assertThat(browser.text("#outcomes"))
+                .containsPattern("remove node 1 through node .: refused: another change is in progress")
+                .containsPattern("add node 6 through node .: done");
+        assertThat(browser.text("#story"))
+                .contains("is asked to add node 6", "the request to remove node 1 is refused")
+                .doesNotContain("MembershipChange");
+    }
+
+    @Test
+    void aNodeWhoseAdditionWasRefusedIsJoiningAndCanBeAddedAgain() {
+        freePlayAt(2);
+        act("Add node");
+        act("Add node");
+        seek(5);
+        assertThat(browser.text("#outcomes")).containsPattern("add node 7 through node .: refused: another change");
+        assertThat(browser.text(node(7))).contains("joining").doesNotContain("follower", "term 0");
+        assertThat(List.of(row(6), row(7))).containsExactly("Node 6 voter", "Node 7 joining");
+        act(7, "Add member");
+        seek(8);
+        assertThat(row(7)).isEqualTo("Node 7 voter");
+    }
+
+    /** Node 1 leads, so that a request through the lowest id would be lost. */
+    @Test
+    void withoutALeaderRequestsGoThroughARunningNode() {
+        openEndOf("cluster nodes=3 delay-ms=30\ncampaign 1\nrun 1s\n");
+        act(1, "Crash");
+        browser.click("#close");
+        act("Add node");
+        act("Write");
+        seek(8);
+        // Node 2 has passed both on to the leader that it still believed in.
+        assertThat(browser.text("#outcomes"))
+                .contains("add node 4 through node 2: of unknown outcome: leader lost")
+                .containsPattern("write r1=\\d+ through node 2: unknown");
+        assertThat(browser.text(node(4))).contains("joining");
+        act(4, "Add member");
+        seek(10);
+        assertThat(browser.text("#outcomes")).containsPattern("add node 4 through node .: done");
+    }
+
+    @Test
+    void aRemovedNodeDoesNotLookCrashed() {
+        freePlayAt(2);
+        int follower = idOf(".node.FOLLOWER");
+        act(follower, "Remove member");
+        seek(8);
+        assertThat(browser.text(node(follower))).contains("removed").doesNotContain("down");
+        assertThat(row(follower)).endsWith(" removed");
+        awaitText(browser, "#why", "was removed from the cluster");
+        assertThat(browser.run("return [...document.querySelectorAll('.reach')].filter(link =>"
+                        + " link.getBoundingClientRect().width + link.getBoundingClientRect().height).length"))
+                .as("links of four nodes")
+                .isEqualTo(6L);
+        assertThat(isTrue("document.querySelector('#marks .bad')")).isFalse();
+    }
+
+    @Test
+    void onlyTheReplacedNodeLeaves() {
+        browser.goTo(home() + "#lesson=joint-change");
+        for (int step = 1; step <= 3; step++) {
+            awaitText(browser, "#caption-place", step + " of 5");
+            awaitText(browser, "#play", "Play");
+            assertThat(row(4))
+                    .isEqualTo(
+                            "Node 4 " + List.of("joining", "learner", "voter").get(step - 1));
+            if (step < 3) {
+                browser.click("#caption-next");
+            }
+        }
+        browser.click(node(1));
+        assertThat(fact("Voters that leave (joint)")).isEqualTo("3");
+        assertThat(browser.text(node(3))).contains("leaving");
+    }
+
+    @Test
+    void aLeaderIsExplainedByTheMembersThatElectedIt() {
+        freePlayAt(2);
+        act(4, "Crash");
+        act(5, "Crash");
+        seek(5);
+        act(4, "Start");
+        act(5, "Start");
+        seek(7);
+        act("Add node");
+        seek(26);
+        browser.click(".node.LEADER");
+        awaitText(browser, "#why", "with the votes of nodes 1, 2 and 3");
+        assertThat(browser.text("#why"))
+                .contains("The members have changed since")
+                .doesNotContain("no majority.");
+    }
+
+    @Test
+    void aLineSaysThatTheEntryOfAnIsolatedLeaderIsReplaced() {
+        freePlayAt(2);
+        int leader = idOf(".node.LEADER");
+        act(leader, "Partition");
+        act("Write");
+        seek(8);
+        act("Heal");
+        seek(12);
+        assertThat(browser.text("#story"))
+                .containsPattern("node " + leader + " drops entry \\d+ \\(r.=\\d+\\) of term 1.*?log replaces");
+    }
+
+    @Test
+    void aServerThatIsGoneIsReportedAndAskedAgainAfterAPause() throws IOException {
+        freePlayAt(4.9);
+        int port = site.port();
+        site.close();
+        browser.run("const ask = window.fetch; window.asked = []; window.fetch = (...all) => { window.asked.push("
+                + "document.querySelector('#error').hidden ? 'first' : 'again'); return ask(...all); };"
+                + " const later = window.setTimeout; window.pauses = 0; window.setTimeout = (go, ms) => {"
+                + " window.pauses += ms >= 1000; return later(go, ms); }");
+        browser.click("#play");
+        browser.choose("#lesson", "partition");
+        awaitText(browser, "#error", "The server is gone");
+        awaitTrue("window.pauses >= 3");
+        assertThat(isTrue("document.querySelector('#caption').hidden")).isTrue();
+        assertThat(isTrue("window.asked.length <= 4 + window.pauses"))
+                .as("two requests, a check for each, and one for each pause")
+                .isTrue();
+        site = Site.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        awaitText(browser, "#caption-text", "Five nodes, and node 1 leads.");
+        assertThat(browser.text("#error")).isEmpty();
+    }
+
+    @Test
+    void theJournalsOfRealNodesShowAChangeOfMembers(@TempDir Path folder) throws IOException {
+        String film = JournalFilm.of(RealNodes.replaceNode3(folder));
+        site.close();
+        site = Site.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), film);
+        browser.goTo(home() + "#run=" + site.journalsRun() + "&event=0");
+        awaitRun();
+        await("the first configuration").atMost(PATIENCE).until(() -> {
+            browser.click("#forward");
+            return row(1).contains("voter");
+        });
+        assertThat(row(4)).startsWith("Node 4 joining");
+        seek(1e9);
+        assertThat(List.of(row(1), row(2), row(4))).allMatch(row -> row.contains("voter"));
+        assertThat(browser.text(node(3))).contains("removed");
+        assertThat(browser.text("#story")).containsSubsequence("is LEADER", "node 3 is now leaving", "is now removed");
+        assertThat(browser.text("#logs tbody tr:nth-child(4)")).contains("after");
+        browser.click(node(1));
+        assertThat(fact("Voters that it knows")).isEqualTo("1, 2, 4");
+        assertThat(browser.text("#actions")).isEmpty();
+    }
+}
