@@ -1,5 +1,7 @@
 package io.balsa.visualizer.recording;
 
+import static java.util.stream.Collectors.joining;
+
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Recovered;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.function.LongUnaryOperator;
 /** The log of a node as its journal has it, and what of it changed. */
 final class LogRecord {
     private static final int MOST_ENTRIES = 500;
+    private static final int MOST_NAMED = 5;
 
     private final int node;
     /** What its disk ever held: after a lost truncation an old entry is there again. */
@@ -48,13 +51,21 @@ final class LogRecord {
     void replaceFrom(Moment moment, long index) {
         Map.Entry<Long, Long> first = terms.ceilingEntry(index);
         if (first != null) {
-            long more = terms.lastKey() - first.getKey();
-            moment.say("node " + node + " drops entry " + first.getKey() + " ("
-                    + words.getOrDefault(first.getKey() + "@" + first.getValue(), "?") + ") of term " + first.getValue()
-                    + (more == 0 ? "" : " and " + more + " more") + ": the leader's log replaces "
-                    + (more == 0 ? "it" : "them") + " (§5.3)");
+            NavigableMap<Long, Long> later = terms.tailMap(first.getKey(), false);
+            String named = later.entrySet().stream()
+                    .limit(MOST_NAMED)
+                    .map(this::wordsOf)
+                    .collect(joining(", "));
+            String more = " and " + later.size() + " more (" + named + (later.size() > MOST_NAMED ? ", ...)" : ")");
+            moment.say("node " + node + " drops entry " + first.getKey() + " (" + wordsOf(first) + ") of term "
+                    + first.getValue() + (later.isEmpty() ? "" : more) + ": the leader's log replaces "
+                    + (later.isEmpty() ? "it" : "them") + " (§5.3)");
         }
         cutFrom(moment, index);
+    }
+
+    private String wordsOf(Map.Entry<Long, Long> entry) {
+        return words.getOrDefault(entry.getKey() + "@" + entry.getValue(), "?");
     }
 
     /** A snapshot takes the place of the log. {@code committed}: the term of the entry that is committed at an index, or 0. */

@@ -103,6 +103,8 @@ class Page {
     this.#asked = '';
     $('caption').hidden = !lesson;
     $('done').hidden = Boolean(lesson) || !run.can('heal');
+    // A plan tells its faults in the story, and not whether each took effect.
+    $('outcomes').dataset.hint = `${run.isOpen ? 'What you do to the cluster' : 'Each request to change the members or the leader'} is listed here, with its outcome.`;
     $('start-over').disabled = !run.can('heal');
     $('rule').hidden = !mistake;
     $('rule-text').textContent = this.rules.get(mistake) ?? '';

@@ -193,6 +193,8 @@ class FilmTest {
         assertThat(Film.of(lost + "grow 2 30\nheal\nrun 2s\n", 0))
                 .containsOnlyOnce(replaced)
                 .contains("node 1 installs a snapshot");
+        assertThat(Film.of(lost.replace("r1=5", "r1=5 r2=6") + "heal\nrun 2s\n", 0))
+                .contains("drops entry 2 (r1=5) of term 1 and 1 more (r2=6)");
     }
 
     @Test
