@@ -523,7 +523,7 @@ final class FeedServer {
         }
         int bytes = fetch.mode == FeedMode.STORED_EVENTS
                 ? pages.fromEvents(fetch, reader.events, appliedIndex)
-                : pages.fromMemory(fetch, reader.events, appliedIndex, TURN_BYTES);
+                : pages.fromMemory(fetch, reader.events, appliedIndex, pageBytes(reader));
         long toIndex = Math.min(appliedIndex, raft.writtenIndex());
         if (bytes > 0) {
             budget -= bytes;
@@ -532,6 +532,11 @@ final class FeedServer {
             coldTimedIndex = 0;
             readJournal(reader, fetch.from, toIndex);
         }
+    }
+
+    /** A reader in this process asks for one page in a turn, so that page takes its whole share. */
+    private int pageBytes(Reader reader) {
+        return reader.kind == Requester.LOCAL ? Math.max(TURN_BYTES, budget / readers.size()) : TURN_BYTES;
     }
 
     /** @return whether the events that its page begins with are in memory. If not, their file is read first */

@@ -178,6 +178,26 @@ class FeedWindowTest {
     }
 
     @Test
+    void aReaderInTheNodesProcessKeepsUpWithLongTurns() {
+        CommandFeed feed = node.loop.pendingCalls().forms().feeds().tail(1).topics(Publisher.ODD, Publisher.EVEN);
+        int turns = 30;
+        int commandsPerTurn = 8;
+        int eventsPerCommand = 1_000;
+        long events = 0;
+        for (int turn = 0; turn < turns; turn++) {
+            for (int i = 0; i < commandsPerTurn; i++) {
+                var _ = node.add(eventsPerCommand);
+            }
+            cluster.turn();
+            for (int i = 0; i < 10; i++) {
+                events += feed.pollTopics(_ -> {}, Duration.ZERO);
+            }
+        }
+
+        assertThat(events).isGreaterThan((turns - 8L) * commandsPerTurn * eventsPerCommand);
+    }
+
+    @Test
     void aReaderAtTheEndIsSentACommandBeforeItAsksForIt() {
         ClientLoop client = client(100);
         CommandFeed feed = calls.forms().feeds().tail(1);
