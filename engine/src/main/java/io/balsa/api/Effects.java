@@ -57,7 +57,8 @@ public interface Effects {
     }
 
     /**
-     * Sends one message to every open session, as {@link #send} does, in the order of {@link #nextSession}.
+     * Sends one message to every open session, as {@link #send} does, in the order of {@link #nextSession}. Replicas compare it as one effect, so
+     * it is not interchangeable with a loop of {@code send}, and a wrapper must forward it.
      *
      * @return the number of those sessions; 0 unless {@link #canManageSessions}
      * @throws IllegalStateException as {@link #schedule}

@@ -163,6 +163,8 @@ public final class SessionMessages implements Outbox, LoopPart {
     private void listIfOpen(RemoteSubscriber client) {
         if (!hasEnded(client.session)) {
             list(client);
+            // The next broadcast looks again for a session that has not opened yet.
+            areReceiversListed &= client.session <= appliedIndex.getAsLong();
         }
     }
 
@@ -297,8 +299,10 @@ public final class SessionMessages implements Outbox, LoopPart {
     }
 
     private void list(RemoteSubscriber client) {
-        if (!client.isListed) {
+        if (!client.isListed || client.publicId == 0) {
             mayListen(client);
+        }
+        if (!client.isListed) {
             client.isListed = true;
             unsent.add(client);
         }
