@@ -16,17 +16,27 @@ public final class DivergedSnapshots {
     /** Takes them off the store's list in the background, and keeps them as evidence. {@code then} runs on the loop, also after a failure. */
     public static void setAside(SnapshotStore store, SnapshotHead installed, BackgroundTasks tasks, Runnable then) {
         tasks.submit(() -> setAside(store, installed), done -> then.run(), e -> {
-            LOG.log(Level.WARNING, "the snapshot of the diverged state could not be set aside; delete it: " + e, e);
+            String advice = "delete it, or on a host create the empty file groups/ID/discard before the next start: ";
+            LOG.log(Level.WARNING, "the snapshot of the diverged state could not be set aside; " + advice + e, e);
             then.run();
         });
     }
 
     private static SnapshotHead setAside(SnapshotStore store, SnapshotHead installed) throws IOException {
+        IOException first = null;
         // Also if the new one was lost meanwhile: a node without a snapshot fetches one, but would trust a wrong one.
         for (SnapshotHead head : store.list()) {
             if (!head.isSame(installed) && head.index() <= installed.index()) {
-                store.keepAsEvidence(head);
+                try {
+                    store.keepAsEvidence(head);
+                } catch (IOException failure) {
+                    // The other one must leave the list too.
+                    first = first == null ? failure : first;
+                }
             }
+        }
+        if (first != null) {
+            throw first;
         }
         return installed;
     }

@@ -81,7 +81,7 @@ final class Bundle {
             if (!isObsolete.test(found.getKey())) {
                 GroupSnapshots group = group(found.getKey());
                 group.bundled = found.getValue();
-                group.deleteSuperseded();
+                deleteSuperseded(group);
             }
         }
         if (files.list().size() < KeptSnapshots.KEPT && !stored.isEmpty()) {
@@ -110,21 +110,33 @@ final class Bundle {
             }
         });
         write(content);
-        groups.forEach((groupId, group) -> group.bundled = content.getOrDefault(groupId, List.of()));
         for (GroupSnapshots group : added.keySet()) {
             if (!group.isDeleted) {
-                group.deleteSuperseded();
+                deleteSuperseded(group);
             }
         }
     }
 
-    /** Replaces both generations. */
-    synchronized void rewrite() throws IOException {
-        SortedMap<Integer, List<SmallSnapshot>> content = content();
-        for (int left = KeptSnapshots.KEPT; left > 0; left--) {
-            write(content);
+    /** Also the partly received files. */
+    private static void deleteSuperseded(GroupSnapshots group) throws IOException {
+        if (!group.bundled.isEmpty() && group.files instanceof SnapshotFiles own) {
+            own.tryDeleteReceived(group.bundled.getFirst().head().index());
         }
-        stored.retainAll(content.keySet());
+        group.deleteSuperseded();
+    }
+
+    /** Replaces both generations. If that fails, it asks to be repeated, because the disk has what must not come back. */
+    synchronized void rewrite() throws IOException {
+        try {
+            SortedMap<Integer, List<SmallSnapshot>> content = content();
+            for (int left = KeptSnapshots.KEPT; left > 0; left--) {
+                write(content);
+            }
+            stored.retainAll(content.keySet());
+        } catch (Throwable failure) {
+            onDamage.run();
+            throw failure;
+        }
     }
 
     /**
@@ -193,7 +205,7 @@ final class Bundle {
         return content;
     }
 
-    /** A write that fails may still be found after a restart. */
+    /** Afterwards the memory has only what was written. A write that fails may still be found after a restart. */
     private void write(SortedMap<Integer, List<SmallSnapshot>> content) throws IOException {
         stored.addAll(content.keySet());
         try (SnapshotStore.Writing file = files().write(BundleFormat.headOf(++generation))) {
@@ -201,5 +213,6 @@ final class Bundle {
             BundleFormat.write(content, file.state());
             file.finish();
         }
+        groups.forEach((groupId, group) -> group.bundled = content.getOrDefault(groupId, List.of()));
     }
 }

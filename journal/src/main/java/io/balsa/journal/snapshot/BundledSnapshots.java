@@ -1,8 +1,10 @@
 package io.balsa.journal.snapshot;
 
+import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,34 +18,45 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store of a host, in which the small snapshots of many groups share a write and a sync. It keeps them in {@linkplain Bundle bundles}, and
  * both those and all other snapshots in another store. See architecture/internals/host-journal.md#small-snapshots. Any thread.
  */
 public final class BundledSnapshots extends ForwardingSnapshots {
+    private static final System.Logger LOG = new CarrierSafeLogger(BundledSnapshots.class.getName());
+
     private final Function<SmallSnapshot, byte[]> asFile;
-    private final IntPredicate isDiscarded;
+
+    /** Null over a store without a directory, in which no operator marks or deletes anything. */
+    private final @Nullable GroupFolders folders;
+
     private final Map<Integer, Bundle> bundles = new ConcurrentHashMap<>();
     private final Queue<Staged> staged = new ConcurrentLinkedQueue<>();
 
-    /** The ids of the bundles that lack an intact generation. */
+    /** The ids of the bundles that lack an intact generation, or have one that must not be read again. */
     private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
+
+    /** The groups that keep their mark {@code discard} until their bundle is written again. */
+    private final Set<Integer> marked = ConcurrentHashMap.newKeySet();
 
     private record Staged(GroupSnapshots group, SmallSnapshot snapshot, CompletableFuture<Void> durable) {}
 
     /** Over the files of a data directory. */
     public BundledSnapshots(SnapshotFiles files) {
-        this(files, SmallSnapshot::asFile, files::isDiscarded);
+        this(files, SmallSnapshot::asFile, files.groupFolders());
     }
 
-    /**
-     * @param asFile the bytes that {@code files} would send for a snapshot
-     * @param isDiscarded whether an operator wants a group to start without its snapshots
-     */
-    public BundledSnapshots(SnapshotStore files, Function<SmallSnapshot, byte[]> asFile, IntPredicate isDiscarded) {
+    /** @param asFile the bytes that {@code files} would send for a snapshot */
+    public BundledSnapshots(SnapshotStore files, Function<SmallSnapshot, byte[]> asFile) {
+        this(files, asFile, null);
+    }
+
+    private BundledSnapshots(
+            SnapshotStore files, Function<SmallSnapshot, byte[]> asFile, @Nullable GroupFolders folders) {
         super(files);
-        this.isDiscarded = isDiscarded;
+        this.folders = folders;
         this.asFile = asFile;
     }
 
@@ -64,18 +77,37 @@ public final class BundledSnapshots extends ForwardingSnapshots {
     public int[] openGroups(IntPredicate isObsolete) throws IOException {
         int[] ids = files.openGroups(id -> id >= 0 && isObsolete.test(id));
         SortedSet<Integer> groupIds = new TreeSet<>();
-        Arrays.stream(ids).filter(id -> id >= 0).forEach(groupIds::add);
         for (int bundleId : Arrays.stream(ids).filter(id -> id < 0).toArray()) {
-            groupIds.addAll(bundle(bundleId).load(isObsolete));
+            groupIds.addAll(bundle(bundleId).load(isObsolete.or(id -> folders != null && folders.isDiscarded(id))));
         }
-        for (int groupId : groupIds) {
-            if (isDiscarded.test(groupId)) {
-                // The mark goes last, with the group's files.
-                bundleOf(groupId).delete(groupId, () -> {});
-                files.deleteGroup(groupId);
+        for (int id : ids) {
+            if (id >= 0) {
+                boolean isBundled = !groupIds.add(id);
+                discardIfMarked(id, isBundled);
+            }
+        }
+        if (!marked.isEmpty()) {
+            try {
+                rewriteDamaged();
+            } catch (IOException failure) {
+                LOG.log(Level.WARNING, "discarded snapshots are not used, and are deleted later: " + failure, failure);
             }
         }
         return groupIds.stream().mapToInt(Integer::intValue).toArray();
+    }
+
+    /** The mark goes last. */
+    private void discardIfMarked(int groupId, boolean isBundled) throws IOException {
+        if (folders == null || !folders.isDiscarded(groupId)) {
+            return;
+        }
+        folders.empty(groupId);
+        if (isBundled) {
+            marked.add(groupId);
+            damaged.add(BundleFormat.idOf(groupId));
+        } else {
+            folders.unmark(groupId);
+        }
     }
 
     @Override
@@ -97,16 +129,54 @@ public final class BundledSnapshots extends ForwardingSnapshots {
     public void flush() throws IOException {
         Map<Bundle, Map<GroupSnapshots, Staged>> batches = new LinkedHashMap<>();
         // A second snapshot of a group, as from a replica that was started again, waits for the next generation.
-        for (int left = staged.size(); left > 0 && staged.poll() instanceof Staged next; left--) {
-            var batch = batches.computeIfAbsent(bundleOf(next.group.id), _ -> new LinkedHashMap<>());
-            if (batch.putIfAbsent(next.group, next) != null) {
-                staged.add(next);
+        for (Staged next : staged) {
+            batches.computeIfAbsent(bundleOf(next.group.id), _ -> new LinkedHashMap<>())
+                    .putIfAbsent(next.group, next);
+        }
+        try {
+            batches.forEach(BundledSnapshots::write);
+        } finally {
+            staged.removeIf(next -> next.durable.isDone());
+        }
+        rewriteDamaged();
+    }
+
+    /** Tries each bundle, and then throws the first failure. */
+    private void rewriteDamaged() throws IOException {
+        IOException first = null;
+        for (int bundleId : new TreeSet<>(damaged)) {
+            // Before the write, so that damage that is found meanwhile is not forgotten.
+            damaged.remove(bundleId);
+            try {
+                bundle(bundleId).rewrite();
+                unmarkGroupsOf(bundleId);
+            } catch (IOException failure) {
+                damaged.add(bundleId);
+                first = first == null ? failure : first;
             }
         }
-        batches.forEach(BundledSnapshots::write);
-        for (int bundleId : new TreeSet<>(damaged)) {
-            damaged.remove(bundleId);
-            bundle(bundleId).rewrite();
+        if (first != null) {
+            throw first;
+        }
+    }
+
+    private void unmarkGroupsOf(int bundleId) throws IOException {
+        for (int groupId : marked) {
+            if (folders != null && BundleFormat.idOf(groupId) == bundleId) {
+                folders.unmark(groupId);
+                marked.remove(groupId);
+            }
+        }
+    }
+
+    /** A group looks for its snapshots by opening them, which for a bundled one reads only the memory. */
+    private void probe(int bundleId) {
+        if (folders != null && folders.store(bundleId).lacksAFile() && damaged.add(bundleId)) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} is gone, and is written again from memory. Do not delete snapshots: a host needs them to"
+                            + " restart",
+                    folders.folder(bundleId).file("*" + SnapshotName.WHOLE));
         }
     }
 
@@ -116,7 +186,7 @@ public final class BundledSnapshots extends ForwardingSnapshots {
         try {
             bundle.add(added);
             batch.values().forEach(next -> next.durable.complete(null));
-        } catch (IOException | RuntimeException failure) {
+        } catch (Throwable failure) {
             batch.values().forEach(next -> next.durable.completeExceptionally(failure));
         }
     }
@@ -139,6 +209,9 @@ public final class BundledSnapshots extends ForwardingSnapshots {
             if (head.configuration().length > BundledWriting.MAX_CONFIGURATION_BYTES) {
                 return write(head);
             }
+            if (files instanceof SnapshotFiles own) {
+                own.deleteReceivedIfFull();
+            }
             return new BundledWriting(head, files, snapshot -> {
                 Staged next = new Staged(group, snapshot, new CompletableFuture<>());
                 staged.add(next);
@@ -149,7 +222,11 @@ public final class BundledSnapshots extends ForwardingSnapshots {
         @Override
         public Content open(SnapshotHead head) throws IOException {
             SmallSnapshot small = GroupSnapshots.find(group.bundled, head);
-            return small == null ? files.open(head) : small.content();
+            if (small == null) {
+                return files.open(head);
+            }
+            probe(BundleFormat.idOf(group.id));
+            return small.content();
         }
 
         @Override

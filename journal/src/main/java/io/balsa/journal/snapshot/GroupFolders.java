@@ -24,6 +24,7 @@ final class GroupFolders {
     static final String FOLDER = "groups";
 
     private static final String BUNDLE = "bundle";
+    private static final String DISCARD = "discard";
 
     private final Path path;
     private final FileOperations disk;
@@ -98,15 +99,46 @@ final class GroupFolders {
         return new Folder(path.resolve((groupId < 0 ? BUNDLE : "") + groupId), disk, spare);
     }
 
-    /** Durable on return, because the group may get a new replica here, which must not find these snapshots after a crash. */
-    void delete(int groupId) throws IOException {
+    /** An operator cannot move a group's snapshots out of a bundle, and marks its folder instead. None of them counts then. */
+    boolean isDiscarded(int groupId) {
+        return groupId >= 0 && folder(groupId).file(DISCARD).toFile().exists();
+    }
+
+    /** What a command that reads the directory says about such a group. */
+    String describeDiscarded(int groupId) {
+        return "the snapshots of group " + groupId + " are not used, because of "
+                + folder(groupId).file(DISCARD);
+    }
+
+    /** Durable on return, and only after the deletions before it. */
+    void unmark(int groupId) throws IOException {
+        if (isDiscarded(groupId)) {
+            Folder folder = folder(groupId);
+            folder.sync();
+            disk.delete(folder.file(DISCARD));
+            folder.sync();
+        }
+    }
+
+    /** Closes a group's store, and deletes all in its folder but the mark. */
+    void empty(int groupId) throws IOException {
         SnapshotFiles store = stores.remove(groupId);
         if (store != null) {
             store.close();
         }
+        for (Path file : list(path.resolve(Integer.toString(groupId)))) {
+            if (!file.endsWith(DISCARD)) {
+                disk.delete(file);
+            }
+        }
+    }
+
+    /** Durable on return, because the group may get a new replica here, which must not find these snapshots after a crash. */
+    void delete(int groupId) throws IOException {
+        empty(groupId);
         Path folder = path.resolve(Integer.toString(groupId));
-        for (Path file : list(folder)) {
-            disk.delete(file);
+        if (isDiscarded(groupId)) {
+            disk.delete(folder.resolve(DISCARD));
         }
         disk.delete(folder);
         if (Files.isDirectory(path)) {

@@ -163,6 +163,7 @@ public final class HostBackupFile {
                     }
                 }
                 copying.finish();
+                reportRejectedBundles(folders, warnings);
             }
             BackupFile.publish(unfinished, target);
             return backup;
@@ -172,6 +173,16 @@ public final class HostBackupFile {
             throw BackupFile.notWritten(target, failure);
         } finally {
             Files.deleteIfExists(unfinished);
+        }
+    }
+
+    private static void reportRejectedBundles(GroupFolders folders, Consumer<String> warnings) throws IOException {
+        for (int id : folders.list()) {
+            if (id < 0) {
+                Folder bundle = folders.folder(id);
+                Path newest = bundle.next(new HashSet<>());
+                BackupFile.reportRejected(bundle, newest == null ? 0 : SnapshotName.index(newest), warnings);
+            }
         }
     }
 
@@ -212,6 +223,10 @@ public final class HostBackupFile {
 
         /** @return whether the group has an intact snapshot */
         boolean add(int groupId, GroupFolders folders) throws IOException {
+            if (folders.isDiscarded(groupId)) {
+                warnings.accept(folders.describeDiscarded(groupId));
+                return false;
+            }
             Folder folder = folders.folder(groupId);
             List<SmallSnapshot> bundled = folders.bundled(groupId);
             if (!addFile(

@@ -2,6 +2,7 @@ package io.balsa.journal.snapshot;
 
 import io.balsa.spi.SnapshotHead;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +93,10 @@ final class KeptSnapshots {
         publish();
         kept.isNeeded = false;
         deleteUnlessRead(kept);
+    }
+
+    synchronized boolean lacksAFile() {
+        return newestFirst.stream().anyMatch(kept -> Files.notExists(kept.file));
     }
 
     /** Null if it is not kept any more. */

@@ -44,6 +44,10 @@ public final class SnapshotFiles implements SnapshotStore {
     private @Nullable SnapshotWriter written;
     private @Nullable ReceivedSnapshot received;
     private volatile boolean isClosed;
+
+    /** False in a group that has no folder, whose bundled snapshots so cause no search for partly received ones. */
+    private volatile boolean mayHaveReceived;
+
     private volatile List<Long> rejectedIndexes = List.of();
     private volatile @Nullable BiConsumer<SnapshotHead, IOException> damageListener;
 
@@ -96,7 +100,8 @@ public final class SnapshotFiles implements SnapshotStore {
 
     /** As {@link #newest(Path)}, for a group of a host that has none in a bundle, such as the catalogue. */
     public static @Nullable SnapshotHead newestOfGroup(Path directory, int groupId) throws IOException {
-        return newest(new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE).folder(groupId));
+        GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
+        return folders.isDiscarded(groupId) ? null : newest(folders.folder(groupId));
     }
 
     private static @Nullable SnapshotHead newest(Folder folder) throws IOException {
@@ -131,6 +136,12 @@ public final class SnapshotFiles implements SnapshotStore {
         GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
         Map<Integer, SnapshotHead> heads = new HashMap<>();
         for (int id : folders.list()) {
+            if (folders.isDiscarded(id)) {
+                // The bundles came first.
+                heads.remove(id);
+                report.accept(folders.describeDiscarded(id));
+                continue;
+            }
             SnapshotHead newest = newestIntact(folders.folder(id), report);
             if (id < 0) {
                 BundleFormat.readNewest(folders.folder(id), _ -> {})
@@ -188,6 +199,7 @@ public final class SnapshotFiles implements SnapshotStore {
     }
 
     void load() throws IOException {
+        mayHaveReceived = true;
         folder.files(SnapshotName.WRITTEN).forEach(folder::delete);
         List<Path> whole = folder.files(SnapshotName.WHOLE);
         if (!whole.isEmpty()) {
@@ -242,10 +254,7 @@ public final class SnapshotFiles implements SnapshotStore {
 
     @Override
     public Writing write(SnapshotHead head) throws IOException {
-        if (folder.journal().shortage() != null) {
-            // A failed transfer may hold the reserve, and without this snapshot no log is purged to let it continue.
-            tryDeleteReceived(Long.MAX_VALUE);
-        }
+        deleteReceivedIfFull();
         writing.lock();
         try {
             requireOpen();
@@ -266,8 +275,15 @@ public final class SnapshotFiles implements SnapshotStore {
         tryDeleteReceived(head.index());
     }
 
-    private void tryDeleteReceived(long upToIndex) {
-        if (receiving.tryLock()) {
+    /** Before a snapshot is written. A failed transfer may hold the reserve, and without that snapshot no log is purged to let it continue. */
+    void deleteReceivedIfFull() {
+        if (folder.journal().shortage() != null) {
+            tryDeleteReceived(Long.MAX_VALUE);
+        }
+    }
+
+    void tryDeleteReceived(long upToIndex) {
+        if (mayHaveReceived && receiving.tryLock()) {
             try {
                 deleteReceived(upToIndex);
             } finally {
@@ -392,6 +408,7 @@ public final class SnapshotFiles implements SnapshotStore {
 
     @Override
     public Receiving receive(SnapshotHead head, long length) throws IOException {
+        mayHaveReceived = true;
         Path file = folder.file(SnapshotName.received(head, length));
         long position = endReceiving(file);
         if (position < 0) {
@@ -451,9 +468,14 @@ public final class SnapshotFiles implements SnapshotStore {
         return groups == null ? null : groups.store(groupId);
     }
 
-    /** An operator cannot move a group's snapshots out of a bundle, and marks its folder instead. */
-    boolean isDiscarded(int groupId) {
-        return groups != null && groups.folder(groupId).file("discard").toFile().exists();
+    @Nullable
+    GroupFolders groupFolders() {
+        return groups;
+    }
+
+    /** Whether the file of a listed snapshot was deleted. Opens none. */
+    boolean lacksAFile() {
+        return kept.lacksAFile();
     }
 
     @Override

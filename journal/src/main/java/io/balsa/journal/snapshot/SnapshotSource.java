@@ -62,6 +62,11 @@ public final class SnapshotSource implements LogSource {
     /** Of one group in the data directory of a host. */
     public static SnapshotSource ofGroup(Path directory, int groupId) throws IOException {
         GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
+        if (folders.isDiscarded(groupId)) {
+            return new SnapshotSource(directory.toString(), List.of(), _ -> {
+                throw new IOException(folders.describeDiscarded(groupId));
+            });
+        }
         return withBundled(of(directory, folders.folder(groupId)), folders.bundled(groupId), SmallSnapshot::content);
     }
 

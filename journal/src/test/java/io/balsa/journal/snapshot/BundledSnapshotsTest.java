@@ -2,8 +2,11 @@ package io.balsa.journal.snapshot;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.internal.snapshot.DivergedSnapshots;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
@@ -37,6 +40,19 @@ class BundledSnapshotsTest {
     private static final class Disk implements FileOperations {
         int syncs;
         int syncsLeft = Integer.MAX_VALUE;
+        boolean isFull;
+        boolean lacksMemory;
+
+        @Override
+        public FileChannel open(Path file) throws IOException {
+            if (lacksMemory) {
+                throw new OutOfMemoryError("injected");
+            }
+            if (isFull) {
+                throw new IOException("No space left on device");
+            }
+            return FileOperations.super.open(file);
+        }
 
         @Override
         public void sync(FileChannel file) throws IOException {
@@ -238,7 +254,7 @@ class BundledSnapshotsTest {
     void anOperatorDiscardsTheSnapshotsOfOneGroupOnce() throws IOException {
         share(10, 1, 2);
         share(20, 1, 2);
-        Files.createFile(Files.createDirectory(directory.resolve("groups/1")).resolve("discard"));
+        discard(1);
 
         start();
         assertThat(indexes(1)).isEmpty();
@@ -280,6 +296,139 @@ class BundledSnapshotsTest {
             SnapshotSource source = SnapshotSource.ofGroup(directory, group);
             assertContent(source.open(source.snapshots().getFirst()), index);
         }
+    }
+
+    @Test
+    void whatARewriteHasDroppedDoesNotComeBackFromMemory() throws IOException {
+        share(10, 1, 2);
+        share(20, 1);
+        write(1, 30);
+        write(1, 40);
+        host.deleteGroup(2);
+
+        group(1).keepAsEvidence(head(30));
+
+        assertThat(indexes(1)).containsExactly(40L);
+        share(50, 3);
+        start();
+        assertThat(indexes(1)).containsExactly(40L);
+    }
+
+    @Test
+    void aDivergedStateLeavesAFullDiskOnceThatHasRoom() throws IOException {
+        share(10, 1, 2);
+        share(20, 1);
+        disk.isFull = true;
+        DivergedSnapshots.setAside(group(1), head(30), new BackgroundTasks(Runnable::run), () -> {});
+        assertThat(host.needsFlush()).isTrue();
+        assertThatThrownBy(host::flush).isInstanceOf(IOException.class);
+
+        disk.isFull = false;
+        host.flush();
+
+        assertThat(host.needsFlush()).isFalse();
+        start();
+        assertThat(indexes(1)).isEmpty();
+        assertThat(indexes(2)).containsExactly(10L);
+    }
+
+    @Test
+    void anErrorFailsTheSnapshotsOfEveryBundle() throws IOException {
+        List<CompletableFuture<Void>> durable = List.of(stage(1, 10), stage(300, 10));
+        disk.lacksMemory = true;
+
+        assertThatCode(host::flush).doesNotThrowAnyException();
+
+        assertThat(durable).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(host.needsFlush()).isFalse();
+    }
+
+    @Test
+    void aHostStartsOnAFullDiskAndDiscardsLater() throws IOException {
+        share(10, 1, 2);
+        Path mark = discard(1);
+        disk.isFull = true;
+
+        start();
+        assertThat(indexes(1)).isEmpty();
+        assertThat(indexes(2)).containsExactly(10L);
+        assertThat(mark).exists();
+
+        disk.isFull = false;
+        write(1, 30);
+        host.flush();
+        assertThat(mark).doesNotExist();
+        damageNewest(20);
+        start();
+        assertThat(indexes(1)).containsExactly(30L);
+    }
+
+    @Test
+    void theOfflineCommandsFindNoSnapshotOfADiscardedGroup() throws IOException {
+        write(CATALOGUE, 5);
+        write(1, 5);
+        share(10, 1, 2);
+        discard(1);
+        List<String> warnings = new ArrayList<>();
+
+        assertThat(SnapshotFiles.checkGroups(directory, _ -> {})).containsOnlyKeys(2, CATALOGUE);
+        assertThat(SnapshotSource.ofGroup(directory, 1).snapshots()).isEmpty();
+        assertThat(SnapshotFiles.newestOfGroup(directory, 1)).isNull();
+        assertThat(backUp(warnings).heads()).containsOnlyKeys(2, CATALOGUE);
+        assertThat(warnings).singleElement().asString().contains("discard");
+        start();
+        assertThat(indexes(1)).isEmpty();
+    }
+
+    @Test
+    void aBackupWarnsOfAGenerationThatWasSetAside() throws IOException {
+        write(CATALOGUE, 5);
+        share(10, 1);
+        share(20, 1);
+        damageNewest(20);
+        start();
+        List<String> warnings = new ArrayList<>();
+
+        assertContent(backUp(warnings).open(1), 10);
+
+        assertThat(warnings).singleElement().asString().contains("bundle-1", SnapshotName.REJECTED);
+    }
+
+    @Test
+    void openingASnapshotNoticesThatItsBundleWasDeleted() throws IOException {
+        share(10, 1);
+        group(1).open(head(10)).close();
+        assertThat(host.needsFlush()).isFalse();
+        Files.move(directory.resolve("groups/bundle-1"), directory.resolve("elsewhere"));
+
+        assertContent(group(1).open(head(10)), 10);
+        host.flush();
+
+        start();
+        assertThat(indexes(1)).containsExactly(10L);
+    }
+
+    @Test
+    void aBundledSnapshotEndsTheTransfersThatItSupersedes() throws IOException {
+        group(1).receive(head(15), 1000).close();
+        share(10, 1);
+        assertThat(files("1")).hasSize(1);
+
+        share(20, 1);
+        assertThat(files("1")).isEmpty();
+
+        group(1).receive(head(15), 1000).close();
+        start();
+        assertThat(files("1")).isEmpty();
+    }
+
+    private Path discard(int group) throws IOException {
+        return Files.createFile(
+                Files.createDirectories(directory.resolve("groups/" + group)).resolve("discard"));
+    }
+
+    private HostBackupFile backUp(List<String> warnings) throws IOException {
+        return HostBackupFile.copyNewest(directory, directory.resolve("backup"), CATALOGUE, _ -> true, warnings::add);
     }
 
     private SnapshotStore group(int id) {

@@ -26,6 +26,9 @@ final class SnapshotScheduler {
     /** Fewer snapshots gain nothing from sharing a write. */
     private static final int LEAST_SHARING = 4;
 
+    /** After a failed flush. It is short, because the snapshots of other groups wait too. */
+    private static final long PAUSE_NS = 1_000_000_000;
+
     private final SequencedSet<Integer> wanted = new LinkedHashSet<>();
     private final @Nullable SnapshotStore store;
     private final BackgroundTasks tasks;
@@ -34,6 +37,7 @@ final class SnapshotScheduler {
     private int asked;
     private long flushAtNs;
     private boolean isFlushing;
+    private boolean hasFailed;
 
     interface Groups {
         /** @param mayShare whether the snapshot, if it is small, may wait for a write that it shares with others */
@@ -60,7 +64,8 @@ final class SnapshotScheduler {
         }
         if (store == null || isFlushing || !store.needsFlush()) {
             flushAtNs = nowNs + PERIOD_NS;
-        } else if (nowNs - flushAtNs >= 0) {
+        } else if (nowNs - flushAtNs >= (hasFailed ? PAUSE_NS : 0)) {
+            flushAtNs = nowNs;
             flush(store);
         }
     }
@@ -83,10 +88,17 @@ final class SnapshotScheduler {
                     shared.flush();
                     return shared;
                 },
-                _ -> isFlushing = false,
+                _ -> {
+                    isFlushing = false;
+                    hasFailed = false;
+                },
                 failure -> {
                     isFlushing = false;
-                    LOG.log(Level.WARNING, "small snapshots could not be written again: " + failure, failure);
+                    LOG.log(
+                            hasFailed ? Level.DEBUG : Level.WARNING,
+                            "small snapshots could not be written again, which is tried every second: " + failure,
+                            failure);
+                    hasFailed = true;
                 });
     }
 }

@@ -5,8 +5,11 @@ import static io.balsa.internal.host.server.SnapshotScheduler.PERIOD_NS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.spi.SnapshotStore;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +50,27 @@ class SnapshotSchedulerTest {
 
         assertThat(alone).hasSize(103);
         assertThat(shared).isEmpty();
+    }
+
+    @Test
+    void aFailedFlushIsRepeatedAfterAPause() {
+        AtomicInteger flushes = new AtomicInteger();
+        SnapshotStore full = (SnapshotStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (_, method, _) -> {
+                    if (method.getName().equals("needsFlush")) {
+                        return true;
+                    }
+                    throw new IllegalStateException("injected " + flushes.incrementAndGet());
+                });
+        BackgroundTasks tasks = new BackgroundTasks(Runnable::run);
+        SnapshotScheduler failing = new SnapshotScheduler(full, tasks, (_, _) -> {}, 0);
+
+        for (int period = 0; period < 25; period++) {
+            failing.poll(period * PERIOD_NS, true);
+            tasks.poll();
+        }
+
+        assertThat(flushes).hasValue(3);
     }
 
     private void want(int groups) {

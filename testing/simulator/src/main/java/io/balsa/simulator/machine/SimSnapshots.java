@@ -112,8 +112,7 @@ public final class SimSnapshots implements SnapshotStore {
         return usesBundles
                 ? new BundledSnapshots(
                         this,
-                        small -> StoredSnapshot.seal(small.head(), small.state(), small.sessions(), small.timers()),
-                        _ -> false)
+                        small -> StoredSnapshot.seal(small.head(), small.state(), small.sessions(), small.timers()))
                 : this;
     }
 
