@@ -16,10 +16,15 @@ import java.util.regex.Pattern;
 final class ActionRecord {
     /** Commands that only set up, wait or print, and those that {@link #onRequest} lists. */
     private static final Pattern UNLISTED = Pattern.compile("(cluster|load|join|run|settle|status|log|members|messages"
-            + "|pending|change|add-learner|promote|transfer|readmit)\\b.*");
+            + "|pending|change|add-learner|promote|transfer|readmit)(\\s.*)?");
 
     /** What a command prints for each call that it makes. */
     private static final Pattern CALL = Pattern.compile("call (\\d+): (.*) through node (\\d+)");
+
+    /** An action of a plan, unlike the sentences that the simulator tells in the same way. */
+    private static final Pattern PLANNED = Pattern.compile("([a-z-]+)( \\S+=\\S*)*");
+
+    private static final Set<String> CHANGES = Set.of("add", "remove", "replace");
 
     private record Request(long id, int node, String what, ClusterCall call) {}
 
@@ -38,6 +43,17 @@ final class ActionRecord {
         }
         if (made.isEmpty() && !UNLISTED.matcher(text.strip()).matches()) {
             String told = printed.isEmpty() ? "done" : String.join("; ", printed);
+            moment.action(CallRecord.of(--lastId, 0, text, "", told));
+        }
+    }
+
+    /** The simulator tells an action of a plan before it tries it, and never whether it had an effect. */
+    void onPlanned(Moment moment, String text) {
+        Matcher action = PLANNED.matcher(text);
+        if (action.matches()) {
+            String told = CHANGES.contains(action.group(1))
+                    ? "attempted; a request follows only if the operator can read the members"
+                    : "attempted";
             moment.action(CallRecord.of(--lastId, 0, text, "", told));
         }
     }

@@ -69,6 +69,9 @@ public final class Film {
     private final Reel reel;
     private final Recorder recorder;
     private String error = "";
+    /** Whether the error is about the text of the run. A violation is not. */
+    private boolean isRefused;
+
     private int eventsBefore;
 
     private Film(ObjIntConsumer<Scene> onlooker, int mostEvents) {
@@ -126,6 +129,7 @@ public final class Film {
             }
         } catch (FilmTooLongException | IllegalArgumentException | AssertionError e) {
             error = String.valueOf(e.getMessage());
+            isRefused = e instanceof IllegalArgumentException;
         }
     }
 
@@ -175,6 +179,7 @@ public final class Film {
                 .putRawValue("events", Json.lines(wanted))
                 .put("first", reel.first())
                 .put("end", Json.seconds(recorder.nowNs()))
+                .put("isRefused", isRefused)
                 .put("error", error)
                 .toString();
     }

@@ -123,7 +123,7 @@ public final class JournalFilm {
         notes.subList(0, first).forEach(note -> take(new Moment(), note));
         Moment beginning = new Moment();
         beginning.begins();
-        nodes.values().forEach(node -> node.show(beginning, List.copyOf(nodes.keySet())));
+        nodes.values().forEach(node -> node.show(beginning));
         standings.tellAll(beginning);
         events.add(beginning.end(0));
         for (Note note : notes.subList(first, notes.size())) {

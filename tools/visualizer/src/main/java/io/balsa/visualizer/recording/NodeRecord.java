@@ -5,7 +5,6 @@ import io.balsa.api.PeerStatus;
 import io.balsa.api.RoleName;
 import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
-import java.util.List;
 import java.util.Objects;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -130,14 +129,10 @@ final class NodeRecord {
 
     /** As the page reads them. */
     static JsonNode members(Membership members) {
-        return members(Voters.ids(members.voters()), Voters.ids(members.outgoing()), Voters.ids(members.learners()));
-    }
-
-    static JsonNode members(List<Integer> voters, List<Integer> outgoing, List<Integer> learners) {
         return Json.object()
-                .set("voters", Json.array(voters))
-                .set("outgoing", Json.array(outgoing))
-                .set("learners", Json.array(learners));
+                .set("voters", Json.array(Voters.ids(members.voters())))
+                .set("outgoing", Json.array(Voters.ids(members.outgoing())))
+                .set("learners", Json.array(Voters.ids(members.learners())));
     }
 
     /** By their ids: how they are replicated to, what they have, and what they get next. */

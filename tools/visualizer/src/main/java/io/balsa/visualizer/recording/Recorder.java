@@ -72,7 +72,7 @@ final class Recorder implements StepObserver, NodeObserver {
         messages.begin(begun.network());
         moment.begins();
         // Lines come with their time, which the event has too.
-        begun.tell(line -> say(namingPreVotes(begun, line.stripLeading().replaceFirst("^\\S+ ", ""))), false);
+        begun.tell(line -> onTold(namingPreVotes(begun, line.stripLeading().replaceFirst("^\\S+ ", ""))), false);
         begun.observe((StepObserver) this);
         begun.observe((NodeObserver) this);
         lookAround(begun);
@@ -89,6 +89,13 @@ final class Recorder implements StepObserver, NodeObserver {
         Raft raft = node.raft();
         boolean isElection = raft != null && node.votedFor() == node.id() && !raft.isTermDurable();
         return isElection ? line : node + " asks for pre-votes, and stays in term " + node.term();
+    }
+
+    private void onTold(String line) {
+        if (line.startsWith(DONE)) {
+            actions.onPlanned(moment, line.substring(DONE.length()));
+        }
+        say(line);
     }
 
     /** Tells something in the present event. */

@@ -39,8 +39,9 @@ final class WhyEntry {
                             + ", is committed at that index. The next leader that reaches " + node
                             + " replaces it (§5.3).";
         }
-        return entry + " is " + where + ". " + new Partition(scene.simulation(), node).explain()
-                + waitsFor(leaderOf(cluster), index, term, holders);
+        return (entry + " is " + where + ". " + waitsFor(leaderOf(cluster), index, term, holders) + " "
+                        + new Partition(scene.simulation(), node).explain())
+                .strip();
     }
 
     private static boolean has(Node node, long index, long term) {

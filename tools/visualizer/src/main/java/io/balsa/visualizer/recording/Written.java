@@ -9,7 +9,6 @@ import io.balsa.visualizer.recording.Writing.Note;
 import io.balsa.visualizer.recording.Writing.Truncated;
 import io.balsa.visualizer.recording.Writing.Turn;
 import io.balsa.visualizer.recording.Writing.Voted;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -60,9 +59,8 @@ final class Written {
         return configurations.higherKey(commit) == null;
     }
 
-    /** Every field. {@code journals}: the nodes of which there are any. */
-    void show(Moment moment, List<Integer> journals) {
-        Membership members = members();
+    /** Every field. */
+    void show(Moment moment) {
         moment.node(id)
                 .put("up", !role.equals(DOWN))
                 .put("paused", false)
@@ -79,15 +77,20 @@ final class Written {
                 .put("commit", commit)
                 .put("applied", commit)
                 .putNull("campaigns")
-                .set(
-                        "members",
-                        members == null
-                                ? NodeRecord.members(journals, List.of(), List.of())
-                                : NodeRecord.members(members))
                 .set("peers", Json.object())
                 .set("snapshots", Json.array())
                 .put("failure", "");
+        showMembers(moment);
         newestLines.values().forEach(line -> show(moment, line));
+    }
+
+    private void showMembers(Moment moment) {
+        Membership members = members();
+        if (members == null) {
+            moment.node(id).putNull("members");
+        } else {
+            moment.node(id).set("members", NodeRecord.members(members));
+        }
     }
 
     private void show(Moment moment, Line line) {
@@ -159,10 +162,7 @@ final class Written {
         newestLines.tailMap(fromIndex, true).clear();
         moment.truncated(id, fromIndex);
         configurations.tailMap(fromIndex, true).clear();
-        Membership members = members();
-        if (members != null) {
-            moment.node(id).set("members", NodeRecord.members(members));
-        }
+        showMembers(moment);
     }
 
     private void endAt(Moment moment, long index) {
@@ -177,7 +177,7 @@ final class Written {
             Membership members = turn.members();
             if (members != null) {
                 configurations.put(turn.index(), members);
-                moment.node(id).set("members", NodeRecord.members(members));
+                showMembers(moment);
             }
         }
         for (Line line : appended.entries()) {

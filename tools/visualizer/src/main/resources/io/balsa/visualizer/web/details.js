@@ -82,7 +82,7 @@ const list = (values) => (values.length ? values.join(', ') : 'none');
 
 function factsOf(node) {
   if (isGone(node)) return [['Standing', node.standing]];
-  const { voters, outgoing, learners } = node.members;
+  const { voters, outgoing = [], learners = [] } = node.members ?? {};
   const facts = [
     ['Standing', node.standing ?? 'not in these journals'],
     ['Role', node.role === 'PRE_VOTE' ? 'candidate in a pre-vote' : node.role.toLowerCase()],
@@ -90,7 +90,7 @@ function factsOf(node) {
     ['Leader', node.leader ? `node ${node.leader}` : 'none known'],
     ['Log', node.last < Math.max(1, node.first) ? 'empty' : `${node.first} to ${node.last}`],
     ['On disk, committed, applied', `${node.durable}, ${node.commit}, ${node.applied}`],
-    ['Voters that it knows', list(voters)],
+    ['Voters that it knows', voters ? list(voters) : 'not in its journal'],
   ];
   if (node.trouble) facts.push(['Trouble', node.trouble]);
   if (node.repairs) facts.push(['Damage repaired', node.repairs]);

@@ -48,7 +48,7 @@ class State {
     for (const action of event.actions ?? []) {
       const before = this.actions.get(action.id);
       this.actions.delete(action.id);
-      this.actions.set(action.id, { ...before, ...action });
+      this.actions.set(action.id, { began: event.t, ...before, ...action });
     }
     for (const text of event.said ?? []) this.said.push({ t: event.t, text });
   }
@@ -83,14 +83,16 @@ export class Film {
   clock = undefined;
   /** What ended it early, in words; empty when nothing did. */
   error = '';
+  /** Whether that is about the text of the run. A violation is not. */
+  isRefused = false;
 
   get length() {
     return this.#events.length;
   }
 
   /** Adds what a longer run has more. */
-  add({ lines, events, first = 0, end, error, clock }) {
-    Object.assign(this, { lines, first, end, error, clock });
+  add({ lines, events, first = 0, end, error, isRefused = false, clock }) {
+    Object.assign(this, { lines, first, end, error, isRefused, clock });
     for (const event of events) {
       this.#events.push(event);
       for (const [id, from, to, type, term, first, last, commit, positive] of event.sent ?? []) {

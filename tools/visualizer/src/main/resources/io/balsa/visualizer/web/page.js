@@ -53,10 +53,11 @@ class Page {
   #isExtending = false;
   /** The choice whose film is on its way; null for none. Time stands still meanwhile. */
   #loading = null;
-  /** Why the user's last wish failed, and that the server is gone; empty for neither. */
+  /** Why the user's last wish failed, why the film does not grow, and that the server is gone; each may be empty. */
   #complaint = '';
+  #stall = '';
   #absence = '';
-  /** What had the focus before the details got it. */
+  /** What had the keyboard's focus before the details got it; null after a click. */
   #opener = null;
   #asked = '';
   #isAnswered = true;
@@ -101,10 +102,11 @@ class Page {
   #take({ run, mistake, lesson }, film) {
     Object.assign(this, { run, mistake, lesson, film, isTextEdited: false });
     this.#asked = '';
+    this.#stall = '';
     $('caption').hidden = !lesson;
     $('done').hidden = Boolean(lesson) || !run.can('heal');
-    // A plan tells its faults in the story, and not whether each took effect.
-    $('outcomes').dataset.hint = `${run.isOpen ? 'What you do to the cluster' : 'Each request to change the members or the leader'} is listed here, with its outcome.`;
+    // A plan does not tell whether a fault took effect.
+    $('outcomes').dataset.hint = `What is done to the cluster is listed here, with ${run.isOpen ? 'its outcome' : 'the outcome of each request'}.`;
     $('start-over').disabled = !run.can('heal');
     $('rule').hidden = !mistake;
     $('rule-text').textContent = this.rules.get(mistake) ?? '';
@@ -129,7 +131,7 @@ class Page {
   /** What a mistake breaks is told when it happens. */
   #showProblem() {
     const isToCome = this.mistake && this.time < this.film.end;
-    const problem = this.#absence || this.#complaint || (isToCome ? '' : this.film.error);
+    const problem = [this.#absence || this.#stall, this.#complaint, isToCome ? '' : this.film.error].filter(Boolean).join('\n');
     $('error').hidden = !problem;
     write($('error'), problem);
   }
@@ -145,9 +147,12 @@ class Page {
       if (film !== this.film) return;
       film.add(answer);
       this.run = longer;
+      this.#stall = '';
       this.#mark();
+      this.#showProblem();
     } catch (problem) {
-      if (film === this.film) this.#complain(problem.message);
+      if (film === this.film) this.#stall = problem.message;
+      this.#showProblem();
       await server.pause();
     } finally {
       this.#isExtending = false;
@@ -164,6 +169,10 @@ class Page {
    * `command` is a text, or a function that makes it from the state at that time.
    */
   async act(command) {
+    if (this.#loading && !this.#actions.length) {
+      this.#complain('Nothing was done, because another run was loading.');
+      return;
+    }
     if (this.#actions.push(command) > 1) return;
     this.#complain('');
     const queue = this.#actions;
@@ -191,12 +200,17 @@ class Page {
   // Time.
 
   goTo(time, limit = Infinity) {
+    this.slideTo(time, limit);
+    if (!this.isPlaying) this.#remember();
+  }
+
+  /** Leaves the address as it is: browsers ignore a page that changes it many times a second. */
+  slideTo(time, limit = Infinity) {
     this.time = Math.max(this.film.beginning, Math.min(time, this.film.end));
     this.limit = limit;
     this.stop = { time: Infinity, event: Infinity };
     this.askedStep = null;
     this.show();
-    if (!this.isPlaying) this.#remember();
   }
 
   /** To the moment right after an event. */
@@ -252,7 +266,7 @@ class Page {
 
   /** Shows the details of something, and gives them the keyboard. Null closes them, and gives it back. */
   choose(thing) {
-    if (!$('details').contains(document.activeElement)) this.#opener = document.activeElement;
+    if (!$('details').contains(document.activeElement)) this.#opener = document.querySelector(':focus-visible');
     this.chosen = thing;
     if (thing?.kind === 'message') this.isPlaying = false;
     this.show();
@@ -271,7 +285,9 @@ class Page {
     this.logs.show(state, this.chosen);
     showStory($('story'), state.said, this.film);
     showCalls($('calls'), state.calls);
-    showCalls($('outcomes'), state.actions, this.isPlaying ? 'waits' : 'waits for time to pass: press Play');
+    // After an action in a plan, the page is up to a millisecond further.
+    const isFresh = ({ began }) => !this.isPlaying && this.time - began < 2 * MILLISECOND;
+    showCalls($('outcomes'), state.actions, (action) => (isFresh(action) ? 'waits for time to pass: press Play' : 'no outcome yet'));
     $('details').classList.toggle('open', Boolean(this.chosen));
     this.#askWhy(index, this.details.show(state, this.chosen, this.run));
     this.#showTime();
@@ -320,7 +336,7 @@ class Page {
         if (role === 'DOWN' && standing !== 'removed') marks.push(at(event.t, 'bad'));
       }
     }
-    for (const { text, from } of this.film.lines) if (!/^(run|settle|cluster|load|status|log)\b/.test(text)) marks.push(at(from, 'done'));
+    for (const { text, from } of this.film.lines) if (!/^(run|settle|cluster|load|status|log)(\s|$)/.test(text)) marks.push(at(from, 'done'));
     $('marks').replaceChildren(...marks);
     $('to-end').hidden = !this.film.error;
     $('to-end').textContent = `Go to the failure at ${this.film.timeInWords(this.film.end)}`;
@@ -351,14 +367,19 @@ class Page {
   // Links.
 
   /** The address says what is seen, or is being loaded: a lesson, or the text of the run; the mistake; the time, unless it has just begun. */
-  #remember() {
+  get link() {
     const isBeginning = this.isPlaying && this.time === this.film.beginning;
     const { run, mistake, lesson } = this.#loading ?? this;
     const event = this.#loading?.event ?? (isBeginning ? -1 : this.event);
     const address = new URLSearchParams(lesson ? { lesson: lesson.name } : { run: run.text });
     if (mistake) address.set('mistake', mistake);
     if (event >= 0) address.set('event', event);
-    history.replaceState(null, '', `#${address}`);
+    return new URL(`#${address}`, location.href).href;
+  }
+
+  #remember() {
+    const { link } = this;
+    if (link !== location.href) history.replaceState(null, '', link);
   }
 
   /** Shows what the parameters of an address name. */
@@ -424,8 +445,9 @@ async function begin() {
   on('skip', 'click', () => page.step(1, isNews));
   on('clock', 'input', () => {
     page.isPlaying = false;
-    page.goTo(Number($('clock').value));
+    page.slideTo(Number($('clock').value));
   });
+  on('clock', 'change', () => page.setPlaying(false));
   on('speed', 'change', () => (page.speed = Number($('speed').value)));
   on('lesson', 'change', openLesson);
   on('mistake', 'change', openMistake);
@@ -438,7 +460,7 @@ async function begin() {
   on('play-text', 'click', () => open({ run: $('text').value, mistake: $('mistake').value }));
   on('share', 'click', async () => {
     page.setPlaying(false);
-    const isCopied = await navigator.clipboard?.writeText(location.href).then(() => true, () => false);
+    const isCopied = await navigator.clipboard?.writeText(page.link).then(() => true, () => false);
     $('share').textContent = isCopied ? 'Copied' : 'Copy it from the address bar';
     setTimeout(() => ($('share').textContent = 'Copy link'), 3000);
   });

@@ -31,6 +31,8 @@ class ScenarioRun {
 
   longer() {
     const lines = this.text.trimEnd().split('\n');
+    // What commands print lasts from a rule to an empty line, and is not played.
+    if (lines.findLast((line) => /^(----)?$/.test(line.trim()))?.trim()) lines.push('');
     const last = /^run (\d+)(ms|s)$/.exec(lines.at(-1));
     const played = last ? +last[1] * (last[2] === 's' ? 1000 : 1) : 0;
     if (last) lines.pop();
@@ -134,7 +136,7 @@ class JournalRun {
 /** Why the simulator did not follow a command of a scenario; empty if it did. */
 export function refusalOf(film, command) {
   const [, line, reason] = /^line:\d+: '(.*?)': (.*?)(?: \(usage: .*)?$/s.exec(film.error) ?? [];
-  return command.split('\n').includes(line) ? `'${line}' was not done: ${reason}` : '';
+  return film.isRefused && command.split('\n').includes(line) ? `'${line}' was not done: ${reason}` : '';
 }
 
 export function runOf(text) {

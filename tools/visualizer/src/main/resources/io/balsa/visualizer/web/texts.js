@@ -48,13 +48,16 @@ export function showStory(list, said, film) {
   });
 }
 
-/** Calls of clients, or actions. `waiting` is what one says that has no outcome yet. */
-export function showCalls(list, calls, waiting = 'waits') {
-  const lines = [...calls.values()].slice(-MOST_LINES).map((call) => ({ ...call, key: `${call.id} ${call.asks} ${call.told || waiting}` }));
+/** Calls of clients, or actions. `waiting` gives the words for one that has no outcome yet. */
+export function showCalls(list, calls, waiting = () => 'waits') {
+  const lines = [...calls.values()].slice(-MOST_LINES).map((call) => {
+    const told = call.told || waiting(call);
+    return { ...call, told, key: `${call.id} ${call.asks} ${told}` };
+  });
   fill(list, lines, ({ id, node, asks, state, told }) => {
     const item = document.createElement('li');
     const way = node ? ` through node ${node}` : id > 0 ? ' through the network' : '';
-    item.append(`${asks}${way}: `, make('span', told || waiting, state));
+    item.append(`${asks}${way}: `, make('span', told, state));
     return item;
   });
 }

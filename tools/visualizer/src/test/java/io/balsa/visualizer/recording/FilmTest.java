@@ -58,13 +58,18 @@ class FilmTest {
             })
     void theStoryTellsWhatWasDoneToADiskOrAState(String command) {
         String run = "cluster nodes=3 snapshot-bytes=100 snapshot-every=1000 check-ms=2000\nload 50ms\nrun 3s\n";
-        assertThat(Film.of(run + command + " 2\nrun 100ms\n", 0)).contains("--- " + command + " 2", "\"error\":\"\"");
+        assertThat(Film.of(run + command + " 2\nrun 100ms\n", 0))
+                .contains("--- " + command + " 2", "\"error\":\"\"")
+                .contains("\"asks\":\"" + command + " 2\"");
     }
 
     @Test
     void aPlanIsARunToo() {
-        assertThat(Film.of("seed=1 safety-ms=1000; 0.500s crash node=1", 0))
-                .contains("--- crash node=1", "\"role\":\"DOWN\"", "\"error\":\"\"");
+        assertThat(Film.of("seed=1 safety-ms=1000; 0.500s crash node=1; 0.600s remove node=2", 0))
+                .contains("--- crash node=1", "\"role\":\"DOWN\"", "\"error\":\"\"")
+                .containsPattern("\"asks\":\"crash node=1\"[^}]*\"attempted\"")
+                .containsPattern("\"asks\":\"remove node=2\"[^}]*a request follows only if")
+                .doesNotContain("\"asks\":\"everything is healed");
     }
 
     @ParameterizedTest
@@ -277,6 +282,9 @@ class FilmTest {
                 .startsWith("A partition cuts node 3 off from nodes 1 and 2. Its side still has a majority")
                 .doesNotContain("entries are under way");
         assertThat(whyAtTheEnd(split, "entry 1 2")).contains("A partition cuts node 1 off");
+        assertThat(whyAtTheEnd(led + "write 1 r1=5\nrun 55ms\nisolate 1\n", "entry 1 2"))
+                .contains("4 and 5. That is a majority.")
+                .endsWith("Its side has no majority of the voters.");
         assertThat(whyAtTheEnd(led + "isolate 3\nrun 2500ms\n", "node 3"))
                 .contains("cuts node 3 off from nodes 1, 2, 4 and 5", "asks for pre-votes", "stays in term 1")
                 .doesNotContain("answers are under way");

@@ -168,6 +168,7 @@ class JournalFilmTest {
         assertThat(JournalFilm.ofWritings(journals)).doesNotContain("wrote nothing more");
         assertThat(atTheEnd(2, "up")).isEqualTo("true");
         assertThat(atTheEnd(2, "commit")).isEqualTo("40");
+        assertThat(atTheEnd(2, "members")).isEqualTo("null");
     }
 
     @Test

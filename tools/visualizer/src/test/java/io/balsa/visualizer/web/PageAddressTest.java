@@ -53,12 +53,32 @@ class PageAddressTest extends PageFixture {
         assertThat(textOfRun()).contains("load 300ms");
     }
 
+    @Test
+    void theSliderChangesTheAddressOnlyWhenItIsReleased() {
+        freePlayAt(1);
+        String before = browser.address();
+        browser.run("const clock = document.querySelector('#clock'); clock.value = 4;"
+                + " clock.dispatchEvent(new Event('input'));"
+                + " navigator.clipboard.writeText = async (link) => (window.copied = link)");
+        assertThat(browser.address()).isEqualTo(before);
+        browser.run("window.write = history.replaceState; history.replaceState = () => {}");
+        browser.click("#share");
+        assertThat(String.valueOf(browser.run("return window.copied")))
+                .contains("&event=")
+                .isNotEqualTo(before);
+        browser.run("history.replaceState = window.write");
+        browser.draw("#clock", 0.3, 0.5, 0.6, 0.5);
+        assertThat(browser.address()).isNotEqualTo(before);
+    }
+
     /** The film never comes, as if the mistake took long to compile. */
     @Test
     void aLinkThatIsCopiedWhileAMistakeLoadsNamesThatMistakeAndItsRun() {
         freePlayAt(1);
         browser.run("window.fetch = () => new Promise(() => {})");
         browser.choose("#mistake", MISTAKE);
+        press("Heal");
+        assertThat(browser.text("#error")).contains("another run was loading");
         browser.click("#share");
         assertThat(browser.address())
                 .contains("#run=seed", "&mistake=" + MISTAKE)
@@ -88,6 +108,16 @@ class PageAddressTest extends PageFixture {
 
         assertThat(browser.run("document.querySelector('#play').click(); return document.querySelector('#now').value"))
                 .isEqualTo("0.000 s");
+    }
+
+    @Test
+    void aViolationDuringAnActionIsNoRefusalAndKeepsTheRun() {
+        browser.goTo(home() + "#run=cluster+nodes%3D3%0Aisolate+1%0Arun+10ms&event=999999&mistake=" + MISTAKE);
+        awaitRun();
+        act(1, "Campaign");
+        assertThat(browser.address()).contains("campaign+1");
+        browser.click("#to-end");
+        assertThat(browser.text("#error")).contains("MajorityElects").doesNotContain("was not done");
     }
 
     @Test

@@ -76,6 +76,9 @@ class PageControlsTest extends PageFixture {
             assertThat(browser.text("#play")).as(used).isEqualTo("Pause");
             browser.press(Keys.SPACE);
         }
+        browser.click("#close");
+        browser.press(Keys.SPACE);
+        assertThat(browser.text("#play")).as("after Close").isEqualTo("Pause");
         browser.press("#lesson", Keys.ARROW_DOWN);
         awaitRun();
         seek(0);

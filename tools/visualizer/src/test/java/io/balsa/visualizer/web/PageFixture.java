@@ -89,7 +89,7 @@ abstract class PageFixture {
     /** Moves the slider, which pauses. */
     static void seek(double seconds) {
         browser.run("const clock = document.querySelector('#clock'); clock.value = " + seconds
-                + "; clock.dispatchEvent(new Event('input'))");
+                + "; clock.dispatchEvent(new Event('input')); clock.dispatchEvent(new Event('change'))");
     }
 
     /** The selector of a node in the ring. */

@@ -31,6 +31,8 @@ class PageTruthTest extends PageFixture {
         act("Add node");
         act(1, "Remove member");
         assertThat(browser.text("#outcomes")).containsPattern("remove node 1 through node .: waits for time to pass");
+        seek(2.01);
+        assertThat(browser.text("#outcomes")).containsPattern("add node 6 through node .: no outcome yet");
         seek(5);
         assertThat(browser.text("#outcomes"))
                 .containsPattern("remove node 1 through node .: refused: another change is in progress")
@@ -122,7 +124,7 @@ class PageTruthTest extends PageFixture {
         awaitText(browser, "#why", "with the votes of nodes 1, 2 and 3");
         assertThat(browser.text("#why"))
                 .contains("The members have changed since")
-                .doesNotContain("no majority.");
+                .doesNotContain("is no majority", "must never");
     }
 
     @Test
@@ -158,6 +160,26 @@ class PageTruthTest extends PageFixture {
         site = Site.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         awaitText(browser, "#caption-text", "Five nodes, and node 1 leads.");
         assertThat(browser.text("#error")).isEmpty();
+    }
+
+    /** The text ends with what its last command prints, as a lesson does. */
+    @Test
+    void aRunGoesOnAfterAFailedRequestAndAnErrorOfItsFilmIsNotHidden() {
+        openEndOf("cluster nodes=2\nrun-out-of-space 2\nrun 1s\n----\nok\n");
+        assertThat(isTrue("document.querySelector('#marks .done')")).isTrue();
+        browser.run("window.ask = window.fetch; window.fetch = async () => new Response('busy', {status: 503})");
+        browser.click("#play");
+        awaitText(browser, "#error", "busy");
+        browser.run("window.fetch = window.ask");
+        awaitTrue("document.querySelector('#clock').max > 20");
+        assertThat(browser.text("#error")).isEmpty();
+
+        browser.goTo("about:blank");
+        openEndOf("cluster nodes=2\nrun 1s\ncrash 9\n");
+        browser.type("#text", "clustre");
+        browser.click("#play-text");
+        awaitText(browser, "#error", "clustre");
+        assertThat(browser.text("#error")).contains("there is no node 9");
     }
 
     @Test
