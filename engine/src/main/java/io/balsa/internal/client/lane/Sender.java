@@ -325,6 +325,8 @@ public final class Sender {
     public void onNotAppended(long token, Reason reason, boolean isSlowStart) {
         if (calls.find(token) instanceof Request request) {
             isRefusedHere |= laneOf(request).onNotAppended(request, reason, 0, isSlowStart);
+            // A busy leader has a batch split. In the same turn it would refuse most parts, and so close the window.
+            isRefusedHere |= reason == Reason.TOO_LARGE;
         }
     }
 
