@@ -65,7 +65,7 @@ public final class PendingCalls {
     private long silentUntilNs;
 
     // A token is a slot in its lower half and the generation of that slot in its upper half.
-    private IntArrayList freeSlots = new IntArrayList();
+    private IntArrayList freeSlots = noFreeSlots();
     /** Of a slot that is added. */
     private int firstGeneration;
 
@@ -331,6 +331,10 @@ public final class PendingCalls {
         }
     }
 
+    private static IntArrayList noFreeSlots() {
+        return new IntArrayList(new int[FIRST_SLOTS], 0, IntArrayList.DEFAULT_NULL_VALUE);
+    }
+
     private void addSlots() {
         int before = slots.length;
         int count = Math.max(FIRST_SLOTS, 2 * before);
@@ -370,7 +374,7 @@ public final class PendingCalls {
         firstGeneration += (int) rise;
         generations = Arrays.copyOf(generations, FIRST_SLOTS);
         slots = new Request[FIRST_SLOTS];
-        freeSlots = new IntArrayList();
+        freeSlots = noFreeSlots();
         for (int slot = FIRST_SLOTS - 1; slot >= 0; slot--) {
             freeSlots.pushInt(slot);
         }

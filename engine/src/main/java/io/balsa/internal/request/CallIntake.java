@@ -15,15 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes the requests of this process: the node answers reads itself, and everything else goes to the sender. Loop thread. */
 public final class CallIntake implements LoopPart {
+    /** Stands for an empty queue, which then takes no memory in an idle group. Nothing is ever added to it. */
+    private static final LongArrayQueue NONE = new LongArrayQueue();
+
     private final Requester requester = new Requester();
     private final Consumer<Request> taker = this::onRequest;
     private final LongConsumer forwarder = this::forward;
 
     /** Tokens of reads that the state may answer as it is, and that wait for a turn with time for them, in their order. */
-    private LongArrayQueue late = new LongArrayQueue();
+    private LongArrayQueue late = NONE;
 
     /** Tokens of reads that wait until {@link Queries} admits them, in their order. */
-    private LongArrayQueue refused = new LongArrayQueue();
+    private LongArrayQueue refused = NONE;
 
     private final PendingCalls calls;
     private final Sender sender;
@@ -64,15 +67,10 @@ public final class CallIntake implements LoopPart {
         return read == null || reads.refuseIfLate(read) || offer(read);
     }
 
-    /** Gives up a queue that has grown, when it is empty. */
     @Override
     public void releaseBuffers() {
-        late = shrunk(late);
-        refused = shrunk(refused);
-    }
-
-    private static LongArrayQueue shrunk(LongArrayQueue queue) {
-        return queue.isEmpty() && queue.capacity() > LongArrayQueue.MIN_CAPACITY ? new LongArrayQueue() : queue;
+        late = late.isEmpty() ? NONE : late;
+        refused = refused.isEmpty() ? NONE : refused;
     }
 
     @Override
@@ -91,13 +89,15 @@ public final class CallIntake implements LoopPart {
         } else if (late.isEmpty() && queries.hasTimeNow()) {
             read(request);
         } else {
-            defer(request, late);
+            late = defer(request, late);
         }
     }
 
-    private void defer(Request request, LongArrayQueue queue) {
-        queue.addLong(request.token());
+    private LongArrayQueue defer(Request request, LongArrayQueue queue) {
+        LongArrayQueue own = queue == NONE ? new LongArrayQueue() : queue;
+        own.addLong(request.token());
         reads.onDeferred();
+        return own;
     }
 
     private void read(Request request) {
@@ -120,7 +120,7 @@ public final class CallIntake implements LoopPart {
     private void query(Request request) {
         if (!refused.isEmpty() || !offer(request)) {
             queries.load.onReadRefused(verdict);
-            defer(request, refused);
+            refused = defer(request, refused);
         }
     }
 
