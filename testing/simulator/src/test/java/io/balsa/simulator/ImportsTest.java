@@ -13,6 +13,10 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.balsa.Replay;
+import io.balsa.journal.snapshot.BundleFormat;
+import io.balsa.journal.snapshot.BundledSnapshots;
+import io.balsa.journal.snapshot.GroupSnapshots;
+import io.balsa.journal.snapshot.SmallSnapshot;
 import io.balsa.journal.snapshot.SnapshotSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +45,10 @@ class ImportsTest {
                                 "io.balsa.internal..",
                                 "io.balsa.journal"))
                         // Both read whatever source they are given.
-                        .or(belongToAnyOf(Replay.class, SnapshotSource.class)))
+                        .or(belongToAnyOf(Replay.class, SnapshotSource.class))
+                        // These bundle snapshots in whatever store they are given.
+                        .or(belongToAnyOf(
+                                BundledSnapshots.class, BundleFormat.class, GroupSnapshots.class, SmallSnapshot.class)))
                 .check(SIMULATOR);
     }
 
