@@ -173,6 +173,10 @@ final class Standing {
                     // A snapshot syncs with page-cache too, so its pause would never end (Rule 74).
                     return false;
                 }
+                if (leader.storage().isStalled() && leader.appliedIndex() < leader.commitIndex()) {
+                    // It applies nothing once too many events wait for the disk, so the others outpace it.
+                    return false;
+                }
                 if (!preferredTo(leader).isEmpty()) {
                     // It may have handed over to a preferred member.
                     return false;
