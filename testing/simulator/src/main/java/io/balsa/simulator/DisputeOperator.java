@@ -30,7 +30,7 @@ public final class DisputeOperator {
     private final Simulation simulation;
     private final IntHashSet named = new IntHashSet();
     private final WitnessedCopies witnessedCopies = new WitnessedCopies();
-    /** By node: the index of the last snapshot with a witness that a requested one was to displace. */
+    /** By node: the index of the last snapshot with a witness that a requested one was to displace, or the last that a full disk purged. */
     private final Long2LongHashMap displaced = new Long2LongHashMap(-1);
 
     private List<Node> lost = List.of();
@@ -193,6 +193,12 @@ public final class DisputeOperator {
     /** A fault lasts until the others commit. The test says whether it keeps a member from a sender of snapshots. */
     public void onLastingFault(BiPredicate<Node, Node> test) {
         isCutOff = test;
+        if (ofCatalogue != null) {
+            ofCatalogue.onLastingFault((member, sender) -> simulation.nodes().stream()
+                    .filter(host -> host.id() == member.id())
+                    .anyMatch(host -> simulation.nodes().stream()
+                            .anyMatch(other -> other.id() == sender.id() && test.test(host, other))));
+        }
     }
 
     private void keepLookingForWitnesses() {
@@ -207,6 +213,10 @@ public final class DisputeOperator {
     }
 
     private void lookForWitnesses() {
+        // A node with a full disk keeps no log for want of a witness.
+        simulation.nodes().stream()
+                .filter(node -> node.isUp() && node.storage().isOutOfSpace() && node.firstIndex() > 1)
+                .forEach(node -> displaced.put(node.id(), Math.max(displaced.get(node.id()), node.firstIndex() - 1)));
         Node asking = simulation.nodes().stream()
                 .filter(node -> withholdsSnapshots(node)
                         && node.membership().all().stream().noneMatch(member -> mayBeWitness(member, node)))

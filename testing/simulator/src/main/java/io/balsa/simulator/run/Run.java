@@ -120,6 +120,8 @@ public final class Run {
         records.add(Checkers.watch(hosts.catalogue(), _ -> judge.isEmpty()));
         hosts.start();
         hosts.groups().forEach(group -> records.add(run.watch(group)));
+        // A group's replica is not created on a host whose catalogue waits for a witness.
+        hosts.groups().forEach(group -> group.divergences.operator.watchCatalogue(hosts.catalogue(), List.of()));
         Sites sites = new Sites(records, hosts, run.watchHistories(hosts.catalogue()), hosts::drain);
         try {
             run.play(records.subList(1, records.size()), sites, healed -> {
