@@ -28,8 +28,13 @@ public final class TimeBudget {
 
     public TimeBudget(LoopClock clock, long electionTimeoutNs) {
         this.clock = clock;
-        this.longestNs = electionTimeoutNs / SHARES_OF_ELECTION_TIMEOUT;
+        this.longestNs = shareNs(electionTimeoutNs);
         this.limitNs = longestNs;
+    }
+
+    /** The longest time that one kind of work may take in a turn. */
+    public static long shareNs(long electionTimeoutNs) {
+        return electionTimeoutNs / SHARES_OF_ELECTION_TIMEOUT;
     }
 
     /** The work begins. {@code pieces}: how many there are at most; one alone costs no look at the clock. */

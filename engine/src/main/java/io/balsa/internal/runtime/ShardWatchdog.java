@@ -5,6 +5,7 @@ import io.balsa.internal.eventloop.Alarm;
 import io.balsa.internal.eventloop.LoopRunner;
 import io.balsa.internal.eventloop.LoopThread;
 import io.balsa.internal.eventloop.StackAdvice;
+import io.balsa.internal.eventloop.TimeBudget;
 import io.balsa.internal.platform.ShutdownLog;
 import io.balsa.spi.HelperThreads;
 import java.lang.System.Logger.Level;
@@ -30,6 +31,7 @@ public final class ShardWatchdog {
     private final LoopRunner runner;
     private final Supplier<@Nullable Turn> running;
     private final long intervalNs;
+    private final long shareNs;
     private volatile @Nullable Thread thread;
     private volatile boolean isStalled;
     private volatile boolean hasEnded;
@@ -71,6 +73,7 @@ public final class ShardWatchdog {
         this.name = name;
         this.runner = runner;
         this.running = running;
+        shareNs = TimeBudget.shareNs(config.electionTimeoutNs());
         intervalNs = stallNs(config) / CHECKS;
     }
 
@@ -104,7 +107,7 @@ public final class ShardWatchdog {
 
     private void run(Alarm alarm) {
         BooleanSupplier isOver = () -> hasEnded;
-        for (long missed = 0; !hasEnded; alarm.keep(intervalNs, isOver)) {
+        for (long missed = 0; !hasEnded; alarm.keep(intervalNs, shareNs, isOver)) {
             if (!runner.isPinged()) {
                 if (isStalled) {
                     log.log(Level.INFO, "{0} is no longer stalled", name);

@@ -33,7 +33,7 @@ class TimeBudgetTest {
 
     /** The alarm can be set, but never goes off. */
     private void stallKeeper() {
-        alarm.keep(0, () -> true);
+        alarm.keep(0, 0, () -> true);
     }
 
     @Test
@@ -65,7 +65,7 @@ class TimeBudgetTest {
     @Test
     void theAlarmEndsASliceAtTheFirstSlowPieceBehindFreeOnes() throws InterruptedException {
         AtomicBoolean hasEnded = new AtomicBoolean();
-        Thread keeper = Thread.ofPlatform().start(() -> alarm.keep(Long.MAX_VALUE / 2, hasEnded::get));
+        Thread keeper = Thread.ofPlatform().start(() -> alarm.keep(Long.MAX_VALUE / 2, 0, hasEnded::get));
         try {
             while (keeper.getState() != Thread.State.TIMED_WAITING) {
                 Thread.yield();

@@ -74,7 +74,7 @@ class LoopAllocationTest {
         BufferPool pool = isElastic ? new BufferPool(1 << 20) : BufferPool.NONE;
         // As on a real node, cheap commands do not read the clock, which would make time pass here.
         Alarm alarm = new Alarm();
-        alarm.keep(0, () -> true);
+        alarm.keep(0, 0, () -> true);
         RingNetwork network = new RingNetwork();
         network.offersTls = hasCallers;
         List<Member> members = List.of(new Member(1, "a:1", 1), new Member(2, "b:1", 1), new Member(3, "c:1", 1));
