@@ -153,6 +153,12 @@ public final class GroupsRun {
                 facts -> isEven(facts) && sum(facts, HostFacts::asleep) == (long) Spec.NODES * created);
     }
 
+    /** A few leaderships return to their preferred hosts long after the groups were created, and would count as elections. */
+    private void awaitPreferredLeaders() throws IOException, InterruptedException {
+        cluster.awaitAll("every group is led by its preferred host", Request.LEADS_ITS_OWN);
+        settle();
+    }
+
     private Baseline idle() throws IOException, InterruptedException {
         create(Math.max(1, plan.groups() / FEWER));
         findProcesses(settle());
@@ -200,7 +206,7 @@ public final class GroupsRun {
     }
 
     private void throughput() throws IOException, InterruptedException {
-        settle();
+        awaitPreferredLeaders();
         long terms = terms(0);
         List<Totals> totals = new ArrayList<>();
         double one = 0;
@@ -283,7 +289,7 @@ public final class GroupsRun {
         int seconds = Math.min(LONGEST_BLOCK_S, plan.seconds());
         String what = "others beside a " + seconds + " s block";
         // Before the load, because asking every group for its term is a load of its own.
-        settle();
+        awaitPreferredLeaders();
         long terms = terms(0) - terms(others);
         startOpenLoops(Math.min(plan.active(), others));
         cluster.ask(others % Spec.NODES + 1, Long.class, Request.BLOCK, others, seconds);

@@ -8,6 +8,7 @@ import io.balsa.RaftNode;
 import io.balsa.api.ClusterOutcome;
 import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
+import io.balsa.api.NodeStatus;
 import io.balsa.api.Outcome;
 import io.balsa.benchmarks.load.Pace;
 import io.balsa.benchmarks.load.SteadyLoad;
@@ -32,6 +33,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
@@ -75,6 +77,8 @@ public final class HostMain {
         STOP_LOAD,
         /** First group: the sum of the terms from there on. */
         TERMS,
+        /** Whether this host leads every group that it should. */
+        LEADS_ITS_OWN,
         /** Group, seconds: one command whose {@code apply} sleeps. */
         BLOCK,
         /** Host, count: one command for each of so many groups which that host should lead. Answers when each was applied. */
@@ -136,6 +140,8 @@ public final class HostMain {
             case TOTALS -> Objects.requireNonNull(session).totals();
             case STOP_LOAD -> stop();
             case TERMS -> terms(numbers[0]);
+            case LEADS_ITS_OWN ->
+                statuses(ledBy(task.id(), task.groups())).allMatch(status -> status.leaderId() == task.id());
             case BLOCK -> untracked(numbers[0], numbers[1]).join();
             case PROBE -> probe(numbers[0], numbers[1]);
             case VERIFY -> verify();
@@ -209,13 +215,14 @@ public final class HostMain {
     }
 
     private long terms(int first) {
-        return forEach(
-                        IntStream.range(first, task.groups()),
-                        group ->
-                                node(group).thenApplyAsync(node -> node.status().term(), Thread::startVirtualThread))
-                .stream()
-                .mapToLong(Long::longValue)
+        return statuses(IntStream.range(first, task.groups()))
+                .mapToLong(NodeStatus::term)
                 .sum();
+    }
+
+    private Stream<NodeStatus> statuses(IntStream groups) {
+        return forEach(groups, group -> node(group).thenApplyAsync(RaftNode::status, Thread::startVirtualThread))
+                .stream();
     }
 
     /** @return when it was applied */

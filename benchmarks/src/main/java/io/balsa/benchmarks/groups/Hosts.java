@@ -88,6 +88,17 @@ final class Hosts {
         return askAll(HostFacts.class, Request.FACTS);
     }
 
+    /** Waits until every host answers yes. */
+    void awaitAll(String what, Request question) throws IOException, InterruptedException {
+        long beganNs = System.nanoTime();
+        while (askAll(Boolean.class, question).contains(false)) {
+            if (System.nanoTime() - beganNs > TIMEOUT_NS) {
+                throw new IOException("timed out waiting until " + what + ": " + facts());
+            }
+            Thread.sleep(LONGEST_POLL_MS);
+        }
+    }
+
     /** @return the first facts that meet the condition */
     List<HostFacts> await(String what, Predicate<List<HostFacts>> condition) throws IOException, InterruptedException {
         long beganNs = System.nanoTime();
