@@ -81,6 +81,11 @@ final class LogTail {
         return pool.isElastic();
     }
 
+    /** Whether the tails that share its pool may grow for members that lag. */
+    boolean hasRoomForLag() {
+        return pool.hasRoomForTails();
+    }
+
     /** Below its limits the tail grows rather than drop this index or a later one. */
     void keepFrom(long index) {
         noteNeed();
@@ -171,6 +176,7 @@ final class LogTail {
     }
 
     private void replace(byte @Nullable [] ring, long[] newPositions, long[] newLastIndexes, int bytes, int slots) {
+        pool.onTailResized(bytes - capacity);
         pool.release(buffer);
         pool.giveLongs(positions);
         pool.giveLongs(lastIndexes);

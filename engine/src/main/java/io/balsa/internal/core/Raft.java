@@ -451,10 +451,11 @@ public final class Raft implements RaftView {
         }
         participation.onApplied(knownCommitIndex());
         if (state.log.tail().isElastic()) {
-            // A member that is silent must not make the tail of every group grow to its limit.
+            // A member that is silent or slow must not make the tail of every group grow to its limit.
             long heardSinceNs = state.nowNs() - state.config.electionTimeoutNs();
             long done = state.passedIndex(index);
-            long sent = role == roles.leader ? roles.leader.progress().slowestMatch(heardSinceNs) : done;
+            boolean keepsLag = role == roles.leader && state.log.tail().hasRoomForLag();
+            long sent = keepsLag ? roles.leader.progress().slowestMatch(heardSinceNs) : done;
             state.log.keepAfter(Math.min(done, sent));
         }
     }

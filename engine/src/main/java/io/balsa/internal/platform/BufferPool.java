@@ -19,9 +19,10 @@ public final class BufferPool {
     private static final byte[] NO_BYTES = new byte[0];
 
     /** For loops that share nothing. It keeps nothing, so any thread may use it. */
-    public static final BufferPool NONE = new BufferPool(0, false);
+    public static final BufferPool NONE = new BufferPool(0, Long.MAX_VALUE, false);
 
     private final long maxIdleBytes;
+    private final long tailBudget;
     private final boolean isElastic;
 
     /** By the binary logarithm of their bytes. */
@@ -30,17 +31,24 @@ public final class BufferPool {
     private final Stack[] idleLongArrays = stacks();
     private final Stack wrappers = new Stack();
     private long idleBytes;
+    private long tailBytes;
 
     /** @param maxIdleBytes most bytes of returned buffers that are kept for the next borrower */
     public BufferPool(long maxIdleBytes) {
-        this(maxIdleBytes, true);
+        this(maxIdleBytes, Long.MAX_VALUE);
     }
 
-    private BufferPool(long maxIdleBytes, boolean isElastic) {
+    /** @param tailBudget see {@link #hasRoomForTails} */
+    public BufferPool(long maxIdleBytes, long tailBudget) {
+        this(maxIdleBytes, tailBudget, true);
+    }
+
+    private BufferPool(long maxIdleBytes, long tailBudget, boolean isElastic) {
         if (maxIdleBytes < 0) {
             throw new IllegalArgumentException("maxIdleBytes is " + maxIdleBytes + ", and must not be negative");
         }
         this.maxIdleBytes = maxIdleBytes;
+        this.tailBudget = tailBudget;
         this.isElastic = isElastic;
     }
 
@@ -120,6 +128,21 @@ public final class BufferPool {
     /** Bytes of the buffers that wait for a borrower. */
     public long idleBytes() {
         return idleBytes;
+    }
+
+    /** The tail of a log has grown by so many bytes, or shrunk. */
+    public void onTailResized(long bytes) {
+        tailBytes += bytes;
+    }
+
+    /** Of the tails of all logs together. */
+    public long tailBytes() {
+        return tailBytes;
+    }
+
+    /** Whether tails may grow for entries that could also be read from the journal. */
+    public boolean hasRoomForTails() {
+        return tailBytes < tailBudget;
     }
 
     private void keep(Stack[] stacks, Object array, long bytes) {

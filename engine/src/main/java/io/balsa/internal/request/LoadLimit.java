@@ -111,7 +111,7 @@ public final class LoadLimit implements LoopPart {
      */
     public long beginSlice(WorkCost cost, long waiting) {
         long sliceNs = cost.begin(waiting);
-        return host != null && host.isBusy() ? WorkCost.SLICE_NS : sliceNs;
+        return isHostBusy() ? WorkCost.SLICE_NS : sliceNs;
     }
 
     /**
@@ -122,6 +122,11 @@ public final class LoadLimit implements LoopPart {
         long slices = (busyNs() - busyAtPollNs) / WorkCost.SLICE_NS;
         busyAtPollNs = busyNs();
         return 1 + Math.clamp(slices, 0, MOST_EXTRA_POLLS);
+    }
+
+    /** As {@link Host#isBusy}; false on a node. */
+    public boolean isHostBusy() {
+        return host != null && host.isBusy();
     }
 
     private boolean isHostOverloaded() {

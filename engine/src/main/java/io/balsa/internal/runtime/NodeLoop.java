@@ -146,6 +146,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         if (isHosted) {
             // Its host knows already, and a request for a vote may be among the frames.
             watchLeaderPort(nowNs);
+            parts.sender.onHostLoad(parts.load.isHostBusy());
         }
         int polls = parts.load.takePolls();
         int polled;

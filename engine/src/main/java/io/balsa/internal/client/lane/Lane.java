@@ -355,6 +355,13 @@ abstract class Lane implements Request.Owner {
         return throttle == null ? 0 : throttle.refusalNs();
     }
 
+    /** As {@link Throttle#isOnBusyHost}. */
+    final void onHostLoad(boolean isBusy) {
+        if (throttle != null) {
+            throttle.isOnBusyHost = isBusy;
+        }
+    }
+
     /** As {@link Throttle#idleNs}. */
     final long throttledNs() {
         return throttle == null ? Long.MAX_VALUE : throttle.idleNs();

@@ -196,6 +196,13 @@ public final class Sender {
         return fits ? laneOf(request).refusalNs() : -1;
     }
 
+    /** Before each turn of a group: whether the groups of its host wait for their turns. */
+    public void onHostLoad(boolean isBusy) {
+        for (int i = 0; i < lanes.length; i++) {
+            lanes[i].onHostLoad(isBusy);
+        }
+    }
+
     /** Gives what waits to this node, which leads, as far as it takes it. @return calls that it took */
     public int sendHere(LocalLeader leader, long nowNs) {
         reads.onAnswer();

@@ -63,6 +63,12 @@ final class Throttle {
     /** The request whose round trip is timed, or else the last that left in this turn. */
     private @Nullable Request timed;
 
+    /**
+     * On a busy host, other groups decide when the next turn comes and how long a round takes. A pace would then let a call or two leave in each
+     * turn, and every round would look like a full path.
+     */
+    boolean isOnBusyHost;
+
     private long open;
     private long openBytes;
     private long inFlight;
@@ -145,7 +151,7 @@ final class Throttle {
 
     /** By how much sending is ahead of its pace once so many more calls have left. */
     private long pacedNs(long calls) {
-        if (!hasWindow()) {
+        if (!hasWindow() || isOnBusyHost) {
             return 0;
         }
         double perRound = (PACE + growth) * Math.max(Math.max(1, window), lastMostInFlight);
@@ -231,7 +237,7 @@ final class Throttle {
 
     private boolean isPathFull(long calls) {
         long bytes = bytesOf(calls);
-        return bytes > FEW_BYTES && path.excessNs(bytes, nowNs()) > LINK_DELAY_NS;
+        return bytes > FEW_BYTES && !isOnBusyHost && path.excessNs(bytes, nowNs()) > LINK_DELAY_NS;
     }
 
     private long bytesOf(long calls) {

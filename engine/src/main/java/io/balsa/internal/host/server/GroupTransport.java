@@ -7,7 +7,6 @@ import io.balsa.api.NodeStatus;
 import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.internal.host.FrameInbox;
-import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.request.Principal;
 import io.balsa.spi.DatagramCounts;
 import io.balsa.spi.Transport;
@@ -33,7 +32,9 @@ final class GroupTransport implements Transport {
     private final Transport shared;
     private final FrameInbox inbox;
     private final HostLinks hosts;
+    private final LinkQueues<Replica> links;
     private final HostSecurity security;
+    private final Replica replica;
     private final ReplicaObserver observer;
     /** The catalogue still speaks to a removed host, to notify it. */
     private final boolean isCatalogue;
@@ -48,20 +49,15 @@ final class GroupTransport implements Transport {
     private boolean wasRefused;
     private boolean isClosed;
 
-    GroupTransport(
-            Transport shared,
-            BufferPool pool,
-            int maxInboxBytes,
-            HostLinks hosts,
-            HostSecurity security,
-            ReplicaObserver observer,
-            boolean isCatalogue) {
-        this.shared = shared;
-        this.inbox = new FrameInbox(pool, maxInboxBytes);
-        this.hosts = hosts;
-        this.security = security;
-        this.observer = observer;
-        this.isCatalogue = isCatalogue;
+    GroupTransport(Shard shard, Replica replica) {
+        this.shared = shard.setup.transport();
+        this.inbox = new FrameInbox(shard.pool, shard.hostConfig.maxInboxBytes());
+        this.hosts = shard.hosts;
+        this.links = shard.linkQueues;
+        this.security = shard.security;
+        this.observer = shard.observer;
+        this.replica = replica;
+        this.isCatalogue = replica.isCatalogue();
     }
 
     static int templateOf(DirectBuffer frame, int offset) {
@@ -110,8 +106,17 @@ final class GroupTransport implements Transport {
         return was;
     }
 
+    /** The catalogue waits behind no group. */
+    private boolean isAdmitted(int host, int length) {
+        return isCatalogue || links.admits(host, length);
+    }
+
     private boolean onSent(int host, boolean isAccepted) {
-        wasRefused |= !isAccepted && hosts.onRefused(host);
+        if (isAccepted) {
+            links.onSent(host);
+        } else {
+            wasRefused |= links.onRefused(host, replica);
+        }
         return isAccepted;
     }
 
@@ -152,7 +157,8 @@ final class GroupTransport implements Transport {
     @Override
     public boolean send(int nodeId, DirectBuffer frame, int offset, int length) {
         hasSentAppend |= templateOf(frame, offset) == AppendEntriesDecoder.TEMPLATE_ID;
-        return isOpenTo(nodeId) && onSent(nodeId, shared.send(nodeId, frame, offset, length));
+        return isOpenTo(nodeId)
+                && onSent(nodeId, isAdmitted(nodeId, length) && shared.send(nodeId, frame, offset, length));
     }
 
     @Override
@@ -166,7 +172,10 @@ final class GroupTransport implements Transport {
             int bodyLength) {
         hasSentAppend |= templateOf(head, headOffset) == AppendEntriesDecoder.TEMPLATE_ID;
         return isOpenTo(nodeId)
-                && onSent(nodeId, shared.send(nodeId, head, headOffset, headLength, body, bodyOffset, bodyLength));
+                && onSent(
+                        nodeId,
+                        isAdmitted(nodeId, headLength + bodyLength)
+                                && shared.send(nodeId, head, headOffset, headLength, body, bodyOffset, bodyLength));
     }
 
     @Override

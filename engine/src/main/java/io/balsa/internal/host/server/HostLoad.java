@@ -11,6 +11,12 @@ final class HostLoad implements LoadLimit.Host {
     /** A command takes about so many turns in a row. If they last a heartbeat interval, heartbeats add to the load. */
     private static final int TURNS_PER_COMMAND = 4;
 
+    /**
+     * A caller that is put off costs about as many turns as one that is served, so a refusal saves only the time in the state machine. The wait
+     * counts as overload by that share, and by at least this one.
+     */
+    private static final double LEAST_SHARE = 0.25;
+
     private final RaftConfig config;
     private final long maxDelayNs;
     private long roundNs;
@@ -22,6 +28,10 @@ final class HostLoad implements LoadLimit.Host {
     private long appliedAtNs;
     private long waitNs;
     private long uncommittedBytes;
+
+    // Of the groups' recent turns, and of the state machines in them.
+    private double turnsNs;
+    private double machinesNs;
 
     HostLoad(RaftConfig config, long maxDelayNs, long nowNs) {
         this.config = config;
@@ -38,8 +48,23 @@ final class HostLoad implements LoadLimit.Host {
         this.waitNs = waitNs;
         delayNs = Math.min(Math.max(waitNs, delayNs - elapsedNs / TURNS_PER_COMMAND), config.electionTimeoutNs() / 2);
         busyAtNs = isBusy() ? nowNs : busyAtNs;
+        boolean isAboveLimit = waitNs * Math.clamp(machinesNs / Math.max(1, turnsNs), LEAST_SHARE, 1) > maxDelayNs;
         // One pause of the process is no overload, however long it is.
-        aboveLimitNs = waitNs > maxDelayNs ? aboveLimitNs + Math.min(elapsedNs, maxDelayNs / TURNS_PER_COMMAND) : 0;
+        aboveLimitNs = isAboveLimit ? aboveLimitNs + Math.min(elapsedNs, maxDelayNs / TURNS_PER_COMMAND) : 0;
+    }
+
+    /** A group's turn has spent so long in its state machine. */
+    void onStateMachine(long ns) {
+        machinesNs += ns;
+    }
+
+    /** The turns of a round have taken so long together. */
+    void onTurns(long ns) {
+        turnsNs += ns;
+        if (turnsNs > maxDelayNs) {
+            turnsNs /= 2;
+            machinesNs /= 2;
+        }
     }
 
     @Override

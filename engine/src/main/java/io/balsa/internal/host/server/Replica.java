@@ -127,14 +127,7 @@ public final class Replica extends RunQueue.Item {
         this.journal = shard.observer.observe(spec, journal);
         this.initialMembers = initialMembers;
         this.stateMachine = stateMachine;
-        this.transport = new GroupTransport(
-                shard.setup.transport(),
-                shard.pool,
-                shard.hostConfig.maxInboxBytes(),
-                shard.hosts,
-                shard.security,
-                shard.observer,
-                isCatalogue());
+        this.transport = new GroupTransport(shard, this);
     }
 
     public GroupSpec spec() {
@@ -405,6 +398,7 @@ public final class Replica extends RunQueue.Item {
             if (running.appliedIndex() != appliedIndex) {
                 shard.load.onApplied();
             }
+            shard.load.onStateMachine(load.busyNs() - busyNs);
             shard.groupLoads.onTurn(spec.id(), load.busyNs() - busyNs, load.refusals() - refusals);
             shard.groupLoads.onTimers(load.timers.totalNs() - timerNs, load.timers.behindMs());
         }

@@ -82,6 +82,7 @@ public final class Shard implements Loop {
     final HostLoad load;
     final GroupLoads groupLoads = new GroupLoads();
     final HostLinks hosts;
+    final LinkQueues<Replica> linkQueues;
     final LocalCatalogue localCatalogue;
     final Placement placement;
     final HostReadmission readmission;
@@ -144,7 +145,7 @@ public final class Shard implements Loop {
         setup.clocks().alarm().queries().flushWith(transport::flush);
         hostConfig = setup.config().section(HostConfig.class);
         groupConfig = ofGroups(setup.config().raft());
-        pool = new BufferPool(hostConfig.maxIdleBufferBytes());
+        pool = new BufferPool(hostConfig.maxIdleBufferBytes(), tailBudget(groupConfig));
         clientBudget = new ClientMemory.Budget(setup.config().limits());
         messageBudget = new MessageBudget(setup.config().sessions().messages());
         transferWindows = new TransferWindows(setup.config().snapshots().transferWindowBytes());
@@ -162,6 +163,7 @@ public final class Shard implements Loop {
         queue = new RunQueue<>(hostConfig.wakeRate(), groupConfig.electionTimeoutNs() / 4, nowNs);
         load = new HostLoad(groupConfig, hostConfig.maxTurnDelayNs(), nowNs);
         hosts = new HostLinks(setup, identity(setup.config()), load, nowNs, wakeups);
+        linkQueues = new LinkQueues<>(transport, hosts);
         localCatalogue = new LocalCatalogue(this);
         placement = new Placement(catalogue, localCatalogue, hosts, this::memberHosts);
         removalProofs = new RemovalProofs(this);
@@ -197,6 +199,11 @@ public final class Shard implements Loop {
      */
     private static RaftConfig ofGroups(RaftConfig config) {
         return config.toBuilder().changes(config.changes().bootstrapWaitNs(0)).build();
+    }
+
+    /** So much the tails of all groups hold for members that lag. */
+    private static long tailBudget(RaftConfig config) {
+        return Math.min(2L * config.tailBytes(), Runtime.getRuntime().maxMemory() / 8);
     }
 
     /** Sets what wakes the shard when it sleeps. Before the first round. */
@@ -342,6 +349,7 @@ public final class Shard implements Loop {
         long beganNs = nowNs();
         // The groups get as much time as the round has taken so far, or a busy catalogue would starve them.
         long limitNs = Math.clamp(Math.max(beganNs - roundNs, load.roundNs()), ROUND_NS, LONGEST_ROUND_NS);
+        int sent = linkQueues.beginRound() ? runWaitingForLinks(beganNs + limitNs / 2) : 0;
         int count = 0;
         for (int left = queue.size(); left > 0 && (count == 0 || nowNs() - beganNs < limitNs); left--) {
             run(queue.next());
@@ -350,10 +358,29 @@ public final class Shard implements Loop {
                 break;
             }
         }
+        snapshotScheduler.onTurns(sent + count, load.isBusy());
+        if (sent + count > 0) {
+            load.onTurns(nowNs() - beganNs);
+        }
         if (!isReconciled && catalogueReplica.loop() != null) {
             isReconciled = true;
             catalogue.listen(replicas);
             replicas.onRestored();
+        }
+        return sent + count;
+    }
+
+    /** Before the other groups, which would take the room. */
+    private int runWaitingForLinks(long untilNs) {
+        int count = 0;
+        for (Replica replica = linkQueues.next(); replica != null; ) {
+            if (!replica.hasEnded()) {
+                queue.add(replica);
+                queue.moveToFront(replica);
+                run(queue.next());
+            }
+            count += linkQueues.afterTurn() ? 1 : 0;
+            replica = nowNs() - untilNs < 0 ? linkQueues.next() : null;
         }
         return count;
     }

@@ -4,8 +4,8 @@ import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.SnapshotStore;
 import java.lang.System.Logger.Level;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +23,28 @@ final class SnapshotScheduler {
     /** Batches grow with very many groups, so that the log need not wait longer for them than a few times this many periods. */
     private static final int PERIODS = 16;
 
+    /** A turn that takes a snapshot costs several others. If every group's next turn did, the wait for a turn would grow as much. */
+    static final int TURNS_PER_SNAPSHOT = 8;
+
     /** Fewer snapshots gain nothing from sharing a write. */
     private static final int LEAST_SHARING = 4;
 
     /** After a failed flush. It is short, because the snapshots of other groups wait too. */
     private static final long PAUSE_NS = 1_000_000_000;
 
-    private final SequencedSet<Integer> wanted = new LinkedHashSet<>();
+    /** Asked in the order of their ids, because neighbours share a bundle. */
+    private final NavigableSet<Integer> wanted = new TreeSet<>();
+
     private final @Nullable SnapshotStore store;
     private final BackgroundTasks tasks;
     private final Groups groups;
     private long periodAtNs;
     private int asked;
+    private int lastAsked = Integer.MIN_VALUE;
+
+    /** The turns in which a busy host has earned further snapshots. */
+    private long spareTurns = Long.MAX_VALUE;
+
     private long flushAtNs;
     private boolean isFlushing;
     private boolean hasFailed;
@@ -54,6 +64,11 @@ final class SnapshotScheduler {
 
     void want(int groupId) {
         wanted.add(groupId);
+    }
+
+    /** So many groups have had a turn in this round. */
+    void onTurns(int turns, boolean isBusy) {
+        spareTurns = isBusy ? Math.min(spareTurns, (long) LEAST_SHARING * TURNS_PER_SNAPSHOT) + turns : Long.MAX_VALUE;
     }
 
     /** @param mayShare whether every release that may still run here reads shared snapshots */
@@ -76,8 +91,12 @@ final class SnapshotScheduler {
             asked = 0;
         }
         int all = asked + wanted.size();
-        for (; asked < Math.min(all, Math.max(BATCH, all / PERIODS)); asked++) {
-            groups.askForSnapshot(wanted.removeFirst(), mayShare && all >= LEAST_SHARING);
+        int most = Math.min(all, Math.max(BATCH, all / PERIODS));
+        for (; asked < most && spareTurns >= TURNS_PER_SNAPSHOT; asked++) {
+            spareTurns -= TURNS_PER_SNAPSHOT;
+            lastAsked = wanted.higher(lastAsked) instanceof Integer next ? next : wanted.first();
+            wanted.remove(lastAsked);
+            groups.askForSnapshot(lastAsked, mayShare && all >= LEAST_SHARING);
         }
     }
 

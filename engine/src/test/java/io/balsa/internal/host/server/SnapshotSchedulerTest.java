@@ -2,6 +2,7 @@ package io.balsa.internal.host.server;
 
 import static io.balsa.internal.host.server.SnapshotScheduler.BATCH;
 import static io.balsa.internal.host.server.SnapshotScheduler.PERIOD_NS;
+import static io.balsa.internal.host.server.SnapshotScheduler.TURNS_PER_SNAPSHOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.internal.eventloop.BackgroundTasks;
@@ -30,6 +31,29 @@ class SnapshotSchedulerTest {
 
         IntStream.range(1, 20).forEach(period -> scheduler.poll(period * PERIOD_NS, true));
         assertThat(shared).isEqualTo(IntStream.rangeClosed(1, 1000).boxed().toList());
+    }
+
+    @Test
+    void aBusyHostAsksOnlyAFewOfTheGroupsThatHaveTurns() {
+        want(1000);
+
+        for (int round = 0; round < 100; round++) {
+            scheduler.onTurns(2 * TURNS_PER_SNAPSHOT, true);
+            scheduler.poll(round * PERIOD_NS, true);
+        }
+
+        assertThat(shared).hasSizeBetween(200, 210);
+    }
+
+    @Test
+    void aGroupThatIsDueAgainWaitsForTheOthers() {
+        want(BATCH + 1);
+        scheduler.poll(0, true);
+        want(BATCH);
+
+        scheduler.poll(PERIOD_NS, true);
+
+        assertThat(shared.get(BATCH)).isEqualTo(BATCH + 1);
     }
 
     @Test
