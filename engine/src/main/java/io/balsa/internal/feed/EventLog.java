@@ -406,8 +406,10 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     /** The loop has ended. The other groups of a host go on using the memory. */
     public void close() {
         releaseTail();
+        if (writer != null) {
+            writer.close();
+        }
         while (!inMemory.isEmpty()) {
-            inMemory.getFirst().isDropped = true;
             release(inMemory.getFirst());
         }
     }

@@ -17,6 +17,7 @@ final class EventWriter {
     private final Queue<Span> deletions = new ConcurrentLinkedQueue<>();
     private final EventStore store;
     private final BackgroundTasks tasks;
+    private volatile boolean isClosed;
     private boolean isWorking;
     private boolean wantsSync;
     private boolean isFailing;
@@ -41,6 +42,11 @@ final class EventWriter {
     /** What is queued becomes durable soon. */
     void syncLater() {
         wantsSync = true;
+    }
+
+    /** No further file is written, so a snapshot that needs one fails. */
+    void close() {
+        isClosed = true;
     }
 
     boolean isFailing() {
@@ -94,6 +100,9 @@ final class EventWriter {
             Write next = writes.element();
             deleteQueued();
             if (!next.range.isDropped) {
+                if (isClosed) {
+                    throw new IOException("the replica has ended before its events were stored");
+                }
                 store.write(next.range.span, next.events);
                 next.range.isWritten = true;
             }
