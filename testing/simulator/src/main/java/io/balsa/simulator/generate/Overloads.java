@@ -24,6 +24,9 @@ final class Overloads {
     /** By then the lead has reached a preferred member. */
     private static final long BEGIN_MS = 5_000;
 
+    /** Until the followers' first report arrives, a leader admits commands at its own pace. Their backlog is that round, times their slowdown. */
+    private static final int MOST_DISTANT_SLOWDOWN = 6;
+
     private static final int PRIORITY_DELAY_MS = 1_000;
     private static final int NO_SNAPSHOT_BYTES = 1 << 26;
     private static final int TICK_US = 5_000;
@@ -143,9 +146,10 @@ final class Overloads {
             // in doubt.
             calls = Calls.COMMANDS;
         }
-        limitBy(limit);
+        long slowdown = limit == Limit.FOLLOWERS ? chance.between(2, 10) : 1;
+        limitBy(limit, slowdown);
         drawCallers();
-        if (chance.happens(0.3)) {
+        if (chance.happens(0.3) && slowdown <= MOST_DISTANT_SLOWDOWN) {
             // On a disk that is also the limit, a short queue and a high throughput would exclude each other.
             addLatency(limit != Limit.DISKS);
         }
@@ -210,7 +214,8 @@ final class Overloads {
                 chance.happens(0.6) ? new LifeAction.CrashLeader(awayMs) : new LifeAction.CrashFollower(awayMs));
     }
 
-    private void limitBy(Limit limit) {
+    /** @param slowdown how many times as long a command takes a follower as the leader */
+    private void limitBy(Limit limit, long slowdown) {
         long costUs = 1_000_000 / capacity;
         if (limit != Limit.STATE_MACHINES && hasReads()) {
             calls = Calls.COMMANDS;
@@ -220,7 +225,7 @@ final class Overloads {
             prefersFirst = true;
             place = place == Place.FOLLOWER ? Place.REMOTE : place;
         }
-        long leadingUs = limit == Limit.FOLLOWERS ? costUs / chance.between(2, 10) : costUs;
+        long leadingUs = costUs / slowdown;
         for (int node = 1; node <= nodes; node++) {
             long times = limit == Limit.SLOW_MINORITY && node > nodes / 2 + 1 ? chance.between(2, 4) : 1;
             if (limit == Limit.DISKS) {
@@ -285,7 +290,7 @@ final class Overloads {
             // A change of leader leaves a command without a session in doubt.
             calls = Calls.COMMANDS;
         }
-        limitBy(Limit.STATE_MACHINES);
+        limitBy(Limit.STATE_MACHINES, 1);
         drawCallers();
         long ms = kind < 2 ? burst(kind == 0) : steadyLoad(kind == 5 ? 80 : 50);
         long atMs = chance.between(500, 2_000);
