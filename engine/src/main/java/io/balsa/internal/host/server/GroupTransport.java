@@ -106,9 +106,11 @@ final class GroupTransport implements Transport {
         return was;
     }
 
-    /** The catalogue waits behind no group. */
-    private boolean isAdmitted(int host, int length) {
-        return isCatalogue || links.admits(host, length);
+    /** Only appends wait behind other groups, because their sender repeats them in its next turn. The catalogue's never do. */
+    private boolean isAdmitted(int host, DirectBuffer frame, int offset, int length) {
+        boolean isAppend = templateOf(frame, offset) == AppendEntriesDecoder.TEMPLATE_ID;
+        hasSentAppend |= isAppend;
+        return !isAppend || isCatalogue || links.admits(host, length);
     }
 
     private boolean onSent(int host, boolean isAccepted) {
@@ -156,9 +158,8 @@ final class GroupTransport implements Transport {
 
     @Override
     public boolean send(int nodeId, DirectBuffer frame, int offset, int length) {
-        hasSentAppend |= templateOf(frame, offset) == AppendEntriesDecoder.TEMPLATE_ID;
-        return isOpenTo(nodeId)
-                && onSent(nodeId, isAdmitted(nodeId, length) && shared.send(nodeId, frame, offset, length));
+        boolean isAdmitted = isAdmitted(nodeId, frame, offset, length);
+        return isOpenTo(nodeId) && onSent(nodeId, isAdmitted && shared.send(nodeId, frame, offset, length));
     }
 
     @Override
@@ -170,12 +171,11 @@ final class GroupTransport implements Transport {
             DirectBuffer body,
             int bodyOffset,
             int bodyLength) {
-        hasSentAppend |= templateOf(head, headOffset) == AppendEntriesDecoder.TEMPLATE_ID;
+        boolean isAdmitted = isAdmitted(nodeId, head, headOffset, headLength + bodyLength);
         return isOpenTo(nodeId)
                 && onSent(
                         nodeId,
-                        isAdmitted(nodeId, headLength + bodyLength)
-                                && shared.send(nodeId, head, headOffset, headLength, body, bodyOffset, bodyLength));
+                        isAdmitted && shared.send(nodeId, head, headOffset, headLength, body, bodyOffset, bodyLength));
     }
 
     @Override

@@ -13,9 +13,9 @@ final class HostLoad implements LoadLimit.Host {
 
     /**
      * A caller that is put off costs about as many turns as one that is served, so a refusal saves only the time in the state machine. The wait
-     * counts as overload by that share, and by at least this one.
+     * counts as overload by that share, and by at least this one. By default, four such waits are a call's timeout.
      */
-    private static final double LEAST_SHARE = 0.25;
+    private static final double LEAST_SHARE = 0.4;
 
     private final RaftConfig config;
     private final long maxDelayNs;

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The groups that wait for room on the link to another host, in the order in which it refused them. Without that order the room goes to the
- * groups that have just had an answer, and a few wait for seconds. While groups wait, only short frames overtake them. Shard thread.
+ * groups that have just had an answer, and a few wait for seconds. While groups wait, no long append overtakes them. Shard thread.
  */
 final class LinkQueues<T> {
-    /** Acknowledgements, votes and single commands are no longer than this. */
+    /** Heartbeats and single commands are no longer than this. */
     private static final int SHORT_FRAME_BYTES = 1024;
 
     /** Only those in which groups wait, or have in this round. */
@@ -36,12 +36,20 @@ final class LinkQueues<T> {
         /** Whether the served replica has left this queue, and has sent nothing on its link since. */
         boolean keepsPlace;
 
+        /** When the receiver's window was last seen with room. Frames that overtake may keep it full, so no group waits long for that. */
+        long openAtNs = hosts.nowNs();
+
         LinkQueue(int host) {
             this.host = host;
         }
 
         boolean hasRoom() {
-            return !isFull && transport.bulkRoomTo(host) > 0;
+            if (isFull) {
+                return false;
+            }
+            boolean isOpen = transport.bulkRoomTo(host) > 0;
+            openAtNs = isOpen ? hosts.nowNs() : openAtNs;
+            return isOpen || hosts.nowNs() - openAtNs >= hosts.heartbeatIntervalNs();
         }
     }
 
@@ -50,7 +58,7 @@ final class LinkQueues<T> {
         this.hosts = hosts;
     }
 
-    /** Whether a frame of that length may go to the link now. */
+    /** Whether an append of that length may go to the link now. */
     boolean admits(int host, int length) {
         LinkQueue queue = length > SHORT_FRAME_BYTES ? find(host) : null;
         return queue == null || queue.waiting.isEmpty() || queue.keepsPlace || (served != null && queue.hasRoom());

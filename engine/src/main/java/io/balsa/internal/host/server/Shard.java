@@ -380,7 +380,7 @@ public final class Shard implements Loop {
                 run(queue.next());
             }
             count += linkQueues.afterTurn() ? 1 : 0;
-            replica = nowNs() - untilNs < 0 ? linkQueues.next() : null;
+            replica = nowNs() - untilNs < 0 && !observer.isRoundOver() ? linkQueues.next() : null;
         }
         return count;
     }

@@ -21,6 +21,8 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 89: a group's rounds are long because of the other groups of its hosts. Each leader has a caller with a full window. */
 class SharedQueueTest {
@@ -32,6 +34,7 @@ class SharedQueueTest {
 
     private TurnedHosts hosts = new TurnedHosts(3, "");
     private final Set<Reason> failures = EnumSet.noneOf(Reason.class);
+    private long bulkRoom = Long.MAX_VALUE;
 
     /** A round takes half a second. No group is to blame for that, and those that had once seen a short one used to starve. */
     @Test
@@ -41,8 +44,11 @@ class SharedQueueTest {
         assertAllAreServed(load(5_000, 8_000));
     }
 
-    @Test
-    void aFullLinkServesTheGroupsInTheOrderInWhichItRefusedThem() {
+    /** Frames that need not wait may keep the receiver's window full for good. */
+    @ParameterizedTest
+    @ValueSource(longs = {Long.MAX_VALUE, 0})
+    void aFullLinkServesTheGroupsInTheOrderInWhichItRefusedThem(long roomOfReceivers) {
+        bulkRoom = roomOfReceivers;
         narrowLinks(_ -> 500);
 
         assertAllAreServed(load(10_000, 8_000));
@@ -127,6 +133,11 @@ class SharedQueueTest {
         @Override
         public int poll(TransportHandler handler, int limit) {
             return inner.poll(handler, limit);
+        }
+
+        @Override
+        public long bulkRoomTo(int to) {
+            return bulkRoom;
         }
 
         private boolean takes(int to, int length) {
