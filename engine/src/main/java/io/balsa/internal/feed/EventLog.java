@@ -280,10 +280,11 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
      * A snapshot of the state at that index begins.
      *
      * @param isQuietStored whether it says where the last event was. If not, a file has to say that none came later
+     * @param isHeld whether a cursor holds the log. Otherwise a service that has had no event needs no such file
      * @return what makes the events that it covers durable; null if there are none
      */
-    public @Nullable Flushable onSnapshot(long index, boolean isQuietStored) {
-        if (store == null || (tail == EMPTY && ranges.isEmpty())) {
+    public @Nullable Flushable onSnapshot(long index, boolean isQuietStored, boolean isHeld) {
+        if (store == null || (tail == EMPTY && ranges.isEmpty() && (isQuietStored || !isHeld))) {
             return null;
         }
         if (tail != EMPTY || !isQuietStored) {

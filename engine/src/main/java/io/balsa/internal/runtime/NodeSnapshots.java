@@ -524,7 +524,8 @@ final class NodeSnapshots
     public @Nullable Flushable onSnapshot() {
         FeedEvents state = service.feed().events();
         boolean isQuietStored = state.isRequested() || service.clusterVersion() >= RuleVersions.STORED_EVENTS;
-        var events = applier.events.onSnapshot(applier.appliedIndex(), isQuietStored);
+        boolean isHeld = cursors.neededFrom() != Long.MAX_VALUE;
+        var events = applier.events.onSnapshot(applier.appliedIndex(), isQuietStored, isHeld);
         return raft().diskSpace().isFull() && cursors.neededFrom() >= state.quietFrom() ? null : events;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.balsa.config.BalsaConfig;
 import io.balsa.internal.eventloop.BackgroundTasks;
+import io.balsa.internal.statemachine.FeedEvents;
 import io.balsa.internal.wire.NewEvent;
 import io.balsa.testing.MemoryEventStore;
 import java.io.Flushable;
@@ -41,8 +42,20 @@ class EventLogTest {
         assertThat(store.list()).isEmpty();
     }
 
+    /** A snapshot in the form of 0.9.0 cannot say so, and the cursor's reader would find a gap after a restart. */
+    @Test
+    void aFileSaysThatThereWasNoEventOnlyIfACursorHoldsTheLog() throws IOException {
+        log.onRestored(new FeedEvents(), 0);
+        assertThat(log.onSnapshot(6, false, false)).isNull();
+        assertThat(log.onSnapshot(6, true, true)).isNull();
+
+        Objects.requireNonNull(log.onSnapshot(7, false, true)).flush();
+
+        assertThat(store.list()).singleElement().matches(file -> file.lastIndex() == 7 && file.length() == 0);
+    }
+
     private Flushable beginSnapshotAfterAnEvent() {
         log.add(new NewEvent().at(7, 0, 0).published(new byte[] {'t'}, new UnsafeBuffer(new byte[8])));
-        return Objects.requireNonNull(log.onSnapshot(7, true));
+        return Objects.requireNonNull(log.onSnapshot(7, true, false));
     }
 }
