@@ -6,6 +6,7 @@ enum HandoverReason {
     PRIORITY(Condition.FIT, "that member has a higher priority"),
     PREFERRED_HOST(Condition.FIT, "that host is preferred for the group"),
     NEW_ADDRESS(Condition.FIT, "its address is being changed"),
+    NO_WITNESS(Condition.FIT, "its snapshots have no witness, and that member knows of later commits"),
     SLOW_STATE_MACHINE(Condition.SLOW, "its state machine limits the cluster, and a majority applies much faster"),
     SLOW_DISK(Condition.SLOW, "its syncs are slow, and a majority syncs much faster"),
     DRAINED(Condition.AVOIDED, "its host is drained, or the replica is moving"),

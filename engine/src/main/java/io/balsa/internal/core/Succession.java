@@ -110,10 +110,23 @@ final class Succession {
                     && !state.isStopping
                     && transfer.beginWithBestOf(this::isSuccessor, reasonFor(fault));
             earnsPenalty = isAttempting && isAtFault;
+            isAttempting = isAttempting || handsOverForWitness();
             attemptedAtNs = nowNs;
         }
         earnsPenalty |= isStalled && isAtFault;
         return stepsDownIf(isStalled, stall);
+    }
+
+    /**
+     * A new leader may need members for its first commit that wait for a snapshot with a witness. A member that has applied more cannot be one, and
+     * the leader never reaches its state. The other way round, it does.
+     */
+    private boolean handsOverForWitness() {
+        boolean isStuck = state.nowNs() - ledSinceNs > PAUSE_TIMEOUTS * state.config.electionTimeoutNs()
+                && state.log.termAt(state.commitIndex()) != state.term();
+        return isStuck
+                && state.surroundings.withholdsSnapshots()
+                && transfer.beginWithBestOf(peer -> peer.appliedIndex > state.commitIndex(), HandoverReason.NO_WITNESS);
     }
 
     /** Its own fault, unless its host makes its condition worse. */

@@ -62,6 +62,11 @@ public interface Surroundings {
         return false;
     }
 
+    /** Whether a member cannot catch up, because no snapshot here has a witness (Rule 53). */
+    default boolean withholdsSnapshots() {
+        return false;
+    }
+
     /** As {@link #isSilent}, for any member whose state machine is too old for the log (Rule 73). */
     default boolean isOutdated(int member) {
         return false;

@@ -173,7 +173,7 @@ final class Transfer {
                 && isDue
                 && next.matchIndex() == state.log.lastIndex()
                 && isAnswered()
-                && (next.applyState == ApplyState.READY || mustLeave())) {
+                && (next.applyState == ApplyState.READY || mustLeave() || isAwaitedInVain(next))) {
             askedAtIndex = state.log.lastIndex();
             firstAskedAtNs = isAsked ? firstAskedAtNs : state.nowNs();
             isAsked = state.outbox.sendCampaignNow(next.id, state.term(), askedAtIndex, progress.majoritySyncNs(state));
@@ -183,6 +183,11 @@ final class Transfer {
                 state.observer.onHandover(successor, reason.text);
             }
         }
+    }
+
+    /** A member is ready only after a commit in this term, which a leader without a witness cannot make. */
+    private boolean isAwaitedInVain(Progress next) {
+        return reason == HandoverReason.NO_WITNESS && next.applyState == ApplyState.STARTING;
     }
 
     /**

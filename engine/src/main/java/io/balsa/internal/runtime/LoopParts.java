@@ -340,6 +340,11 @@ final class LoopParts {
         }
 
         @Override
+        public boolean withholdsSnapshots() {
+            return router != null && applier.divergence.withholdsSnapshots();
+        }
+
+        @Override
         public boolean isOutdated(int member) {
             return router != null && cluster.isOutdated(member);
         }
