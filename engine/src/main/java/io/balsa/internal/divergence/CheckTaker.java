@@ -136,6 +136,11 @@ final class CheckTaker {
         }
     }
 
+    /** Whether the state at that index was hashed, or is being hashed. */
+    boolean hasHashed(long index) {
+        return index == checks.newestIndex() && !isHashOwed;
+    }
+
     /** The state machine is between two entries, at that index. A second call for the same index may add the state hash. */
     void check(long index, boolean mayHash) {
         if (!isRestored && !machine.hasApplied()) {

@@ -148,8 +148,7 @@ public final class DivergenceMonitor implements LoopPart {
         }
         machine.keepDigest(config.comparesResults());
         StateHasher hasher = new StateHasher(context, machine, config, budget, this::onHashFinished);
-        Witnesses witnesses = new Witnesses(
-                context, journal, votes, lineage, decisions, machine.codeVersion(), config.checkIntervalNs());
+        Witnesses witnesses = newWitnesses(config, hasher);
         Reports reports =
                 new Reports(context, versions, checks, lineage, decisions, witnesses, config.comparesResults(), hasher);
         Parts on = new Parts(
@@ -164,6 +163,19 @@ public final class DivergenceMonitor implements LoopPart {
         }
         taker.start(on.intervalNs, hasher, appliedIndex);
         resume(on);
+    }
+
+    private Witnesses newWitnesses(DivergenceConfig config, StateHasher hasher) {
+        SecondHash secondHash = new SecondHash(checks, hasher);
+        return new Witnesses(
+                context,
+                journal,
+                votes,
+                lineage,
+                decisions,
+                secondHash,
+                machine.codeVersion(),
+                config.checkIntervalNs());
     }
 
     /** Goes on with the fence or the dispute of the last run. */
@@ -218,6 +230,9 @@ public final class DivergenceMonitor implements LoopPart {
     /** The id for a snapshot of the present state, which is at that index. It names the snapshot's author. */
     public long newSnapshotId(long index, long random) {
         replay.onSnapshot();
+        if (parts != null && taker.hasHashed(index)) {
+            parts.witnesses.secondHash.onSnapshot(index);
+        }
         return lineage.newSnapshotId(index, random, parts == null ? lineage.origin() : parts.witnesses.origin());
     }
 
@@ -227,6 +242,9 @@ public final class DivergenceMonitor implements LoopPart {
     }
 
     private void onHashFinished(long index, long hash) {
+        if (parts != null && parts.witnesses.secondHash.onHash(index, hash)) {
+            return;
+        }
         replay.onStateHash(index, hash);
         taker.onHashFinished(index, hash);
         int position = checks.find(index);
@@ -263,6 +281,9 @@ public final class DivergenceMonitor implements LoopPart {
             sentAtNs = isAsleep ? nowNs : sentAtNs;
             hasRequestedEvidence &= dispute != null;
             isAsleep = false;
+        }
+        if (hasState() && service.isBetweenEntries()) {
+            on.witnesses.secondHash.poll(applied, taker.tasks);
         }
         hasNews |= decisions.pollStored();
         fenceIfOverruled(on);

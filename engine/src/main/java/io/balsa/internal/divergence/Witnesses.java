@@ -28,6 +28,8 @@ final class Witnesses {
     /** Only members with this version can be compared. */
     final long codeVersion;
 
+    final SecondHash secondHash;
+
     private final LoopContext context;
     private final Note note;
     private final Votes votes;
@@ -66,6 +68,7 @@ final class Witnesses {
             Votes votes,
             Lineage lineage,
             Decisions decisions,
+            SecondHash secondHash,
             long codeVersion,
             long intervalNs) {
         this.context = context;
@@ -73,6 +76,7 @@ final class Witnesses {
         this.votes = votes;
         this.lineage = lineage;
         this.decisions = decisions;
+        this.secondHash = secondHash;
         this.codeVersion = codeVersion;
         this.intervalNs = intervalNs;
     }
@@ -99,6 +103,7 @@ final class Witnesses {
 
     /** This replica has the state of another member's snapshot. */
     void onInstalled(SnapshotHead head, boolean isWitnessed) {
+        secondHash.onRestored();
         witnessedIndex = 0;
         storedIndex = 0;
         if (isWitnessed) {
@@ -185,9 +190,8 @@ final class Witnesses {
 
     /** The state that an operator has chosen needs no witness. Its member's later snapshots do. */
     private long index() {
-        return decisions.followed().member() == self()
-                ? Math.max(witnessedIndex, decisions.fromIndex())
-                : witnessedIndex;
+        long covered = secondHash.coveredBy(witnessedIndex);
+        return decisions.followed().member() == self() ? Math.max(covered, decisions.fromIndex()) : covered;
     }
 
     boolean covers(SnapshotHead head) {

@@ -107,6 +107,23 @@ class WitnessedStateTest extends DisputeFixture {
         assertThat(node(3).adder.sum()).isEqualTo(sum);
     }
 
+    /** A query, or another thread, can change the state while no entry is applied. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 100})
+    void aCheckIsNoWitnessOfAChangeBetweenItAndASnapshotOfItsIndex(long change) {
+        Node paused = leaveThirdBehind(true);
+        add(1);
+        cluster.turns(300);
+        node(1).adder.corrupt(change);
+        node(1).loop.wantSnapshot();
+        cluster.turns(300);
+
+        resume(paused);
+        cluster.until(
+                "the catch-up", () -> paused.loop.appliedIndex() == node(1).loop.appliedIndex());
+        assertThat(node(3).adder.sum()).isEqualTo(rightSum);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void theLogIsKeptForTheOnlyMemberThatCanComputeTheStateAgain(int leader) {

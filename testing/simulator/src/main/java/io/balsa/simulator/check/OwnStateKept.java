@@ -68,7 +68,7 @@ final class OwnStateKept extends Checker {
         }
         restored.put(view.id(), index);
         Divergences.Fault fault = Divergences.onlyFault(node);
-        if (applied == NONE || fault == null || index <= fault.index()) {
+        if (applied == NONE || fault == null || index < fault.index()) {
             return;
         }
         boolean isChosen = Divergences.operatorOf(node).hasNamedAny();
