@@ -46,6 +46,7 @@ public final class DisputeOperator {
     private boolean isAmbiguous;
 
     private int running;
+    private boolean isWatching;
 
     DisputeOperator(Simulation simulation) {
         this.simulation = simulation;
@@ -77,6 +78,7 @@ public final class DisputeOperator {
             chosen = node;
             confirmed = reply.followed();
             running--;
+            watch();
             then.run();
         }
     }
@@ -102,7 +104,10 @@ public final class DisputeOperator {
 
     /** From now on, acts if a dispute keeps a member from catching up, as docs/divergence.md advises. */
     void watch() {
-        watch(0);
+        if (!isWatching) {
+            isWatching = true;
+            watch(0);
+        }
     }
 
     private void watch(int earlierLooks) {
@@ -112,6 +117,9 @@ public final class DisputeOperator {
                 .orElse(null);
         int looks = leader == null || isRunning() ? 0 : earlierLooks + 1;
         if (leader != null && looks >= LOOKS_BEFORE_NAMING) {
+            if (simulation.nodes().stream().anyMatch(member -> hasChosenStateAlone(member, leader))) {
+                simulation.judgements.reach("the operator replaces a chosen member that fell behind");
+            }
             intervene(leader, looks == LOOKS_BEFORE_NAMING);
         }
         simulation.in(RETRY, () -> watch(looks));
@@ -295,7 +303,13 @@ public final class DisputeOperator {
                 && member.isUp()
                 && ahead.loop().raft().needsSnapshot(member.id())
                 && (behind.loop().divergence().keepsState()
-                        || ahead.loop().divergence().isUndecided());
+                        || ahead.loop().divergence().isUndecided()
+                        || hasChosenStateAlone(member, leader));
+    }
+
+    /** The member fell behind before another had fetched its state. The leader's log then asks for another name. */
+    private static boolean hasChosenStateAlone(Node member, Node leader) {
+        return followed(member).isAfter(newest(leader));
     }
 
     void onFault() {

@@ -88,9 +88,8 @@ public final class Divergences {
         node.host().wasMadeToDiverge = true;
         lastFault = new Fault(node.id(), node.appliedIndex(), node.monotonicNs(), config.checkIntervalNs());
         operator.onFault();
-        if (faults++ == 0) {
-            operator.watch();
-        }
+        faults++;
+        operator.watch();
         replica.symptom = symptom;
         replica.isFaultInstalled = false;
         return true;
