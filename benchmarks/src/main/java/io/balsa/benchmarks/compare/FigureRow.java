@@ -50,7 +50,16 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     /** Names that {@code --rows} takes for sets of rows. {@code plain} is the row that {@code tls} is compared with. */
     static final Map<String, Set<Part>> SELECTIONS = Map.of(
-            "main", EnumSet.of(Part.LEDGER, Part.DEFAULT, Part.LEDGER_UUID, Part.ROLLING_RESTART, Part.HOSTS),
+            "main",
+                    EnumSet.of(
+                            Part.LEDGER,
+                            Part.DEFAULT,
+                            Part.EMBEDDED,
+                            Part.LEDGER_UUID,
+                            Part.MESSAGES,
+                            Part.EVENTS,
+                            Part.ROLLING_RESTART,
+                            Part.HOSTS),
             "deployment",
                     EnumSet.of(
                             Part.TLS,
@@ -69,6 +78,7 @@ record FigureRow(Part part, boolean isTiny) implements Row {
         LEDGER,
         TLS,
         DEFAULT,
+        EMBEDDED,
         LEDGER_UUID,
         PAGE_CACHE,
         OVERLOAD,
@@ -80,6 +90,8 @@ record FigureRow(Part part, boolean isTiny) implements Row {
         CROWD_CLOSE,
         CROWD_KILL,
         READS,
+        MESSAGES,
+        EVENTS,
         ROLLING_RESTART,
         HOSTS,
         COLD,
@@ -160,7 +172,7 @@ record FigureRow(Part part, boolean isTiny) implements Row {
 
     private boolean hasRival() {
         return switch (part) {
-            case LEDGER, LEDGER_UUID, DEFAULT, COLD, PAGE_CACHE, OVERLOAD, FAILOVER, FAILOVER_TIMEOUT -> true;
+            case LEDGER, LEDGER_UUID, DEFAULT, EMBEDDED, COLD, PAGE_CACHE, OVERLOAD, FAILOVER, FAILOVER_TIMEOUT -> true;
             default -> false;
         };
     }
@@ -195,6 +207,7 @@ record FigureRow(Part part, boolean isTiny) implements Row {
             case CROWD_CLOSE -> failover("close") + crowd();
             case CROWD_KILL -> failover("kill") + crowd();
             case DEFAULT -> LOAD + PACES + " --cold " + coldS();
+            case EMBEDDED -> "load --place embedded --state-kb 64 " + PACES;
             case PAGE_CACHE -> LOAD + PACES;
             case TYPED, COLD -> LOAD + "--window 4096";
             case TLS -> LOAD + PACES + " --cold " + coldS() + " --tls";
@@ -202,6 +215,8 @@ record FigureRow(Part part, boolean isTiny) implements Row {
             case OVERLOAD_READS -> sweep() + " --reads 100";
             case OVERLOAD_CROWD -> sweep() + " --tls --clients " + (isTiny ? 3 : 50);
             case READS -> LOAD + PACES + " --reads 100";
+            case MESSAGES -> "rows messages --payload 64 --sessions " + (isTiny ? 10 : 1000);
+            case EVENTS -> "rows events --payload 64";
             case IDLE_CLIENTS -> LOAD + "--window 1 --idle-clients " + (isTiny ? 3 : 200);
             case HOSTS -> "rows groups --parts idle,throughput --groups " + (isTiny ? 12 : 1000);
             case MANY_GROUPS -> "rows groups --parts idle,kill --groups " + (isTiny ? 12 : 10_000);
@@ -306,7 +321,9 @@ record FigureRow(Part part, boolean isTiny) implements Row {
             case FAILOVER, FAILOVER_TIMEOUT -> 5 + warmupS + (isOurs(peer) ? 4 : 20) * CHANGES;
             case CROWD_TRANSFER, CROWD_CLOSE, CROWD_KILL -> 20 + warmupS + (seconds + 6) * CHANGES;
             case DEFAULT, TLS -> 6 + coldS() + longestS + 3 * seconds;
-            case PAGE_CACHE, READS -> 6 + longestS + 3 * seconds;
+            case EMBEDDED, PAGE_CACHE, READS -> 6 + longestS + 3 * seconds;
+            case MESSAGES -> 60 + longestS + 6 * (warmupS + seconds);
+            case EVENTS -> 20 + longestS + 3 * (warmupS + seconds);
             case COLD -> 6 + coldS();
             case TYPED -> 6 + longestS + seconds;
             case OVERLOAD, OVERLOAD_READS, OVERLOAD_CROWD ->

@@ -86,12 +86,13 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
         return switch (part) {
             case LEDGER, LEDGER_UUID, ROLLING_RESTART -> ledger(ReportFiles.read(file, LedgerCommand.Report.class));
             case COLD -> cold(ReportFiles.read(file, LoadReport.class));
-            case HOSTS, MANY_GROUPS -> findings(ReportFiles.read(file, FindingsReport.class));
+            case MESSAGES, EVENTS, HOSTS, MANY_GROUPS -> findings(ReportFiles.read(file, FindingsReport.class));
             case FAILOVER, FAILOVER_TIMEOUT, CROWD_TRANSFER, CROWD_CLOSE, CROWD_KILL ->
                 changes(part, ReportFiles.read(file, FindingsReport.class));
             case OVERLOAD, OVERLOAD_READS, OVERLOAD_CROWD ->
                 throw new IllegalArgumentException(part + " is read by OverloadTable");
-            case DEFAULT, TYPED, TLS, READS, IDLE_CLIENTS, PAGE_CACHE -> load(ReportFiles.read(file, LoadReport.class));
+            case DEFAULT, EMBEDDED, TYPED, TLS, READS, IDLE_CLIENTS, PAGE_CACHE ->
+                load(ReportFiles.read(file, LoadReport.class));
         };
     }
 

@@ -39,6 +39,12 @@ record FigureTable(String page, String name, String title, List<Column> columns,
         processor time of the client, µs per command = window-4096 client
         """;
 
+    private static final String DELAYS = """
+        p50 of a command's result at 5,000/s, µs = result, p50 us
+        p50 of the delay after that result, µs = after the result, p50 us
+        p99 of that delay, µs = after the result, p99 us
+        """;
+
     private static final String LEDGER_LINES = """
         commands/s between snapshots, 4096 in flight = commands/s
         processor time of the leader, µs per command = leader, cpu us/command
@@ -83,6 +89,24 @@ record FigureTable(String page, String name, String title, List<Column> columns,
                         bytes written per command at 20,000/s, all nodes = rate-20000 written
                         syncs per command at 20,000/s, all nodes = rate-20000 syncs
                         """ + PROCESSOR_TIMES),
+            new FigureTable(
+                    PERFORMANCE, "embedded", "256 bytes with `fsync`, embedded", both(Part.EMBEDDED), LOAD_HEADLINE),
+            new FigureTable(PERFORMANCE, "messages", "messages of 64 bytes", ours(Part.MESSAGES), """
+                commands/s without messages = plain, commands/s
+                messages/s, one for each command = 1 to the caller, received/s
+                messages/s, 100 for each command = 100 to the caller, received/s
+                """ + DELAYS + """
+                processor time of a follower without messages, µs per command = plain, follower us/command
+                the same with a broadcast to 10 sessions = to 10 sessions, follower us/command
+                the same with a broadcast to 1,000 sessions = to 1000 sessions, follower us/command
+                """),
+            new FigureTable(PERFORMANCE, "events", "events of 64 bytes", ours(Part.EVENTS), """
+                commands/s without events = plain, commands/s
+                commands/s with one event each = 1 for each command, commands/s
+                events/s that the reader gets meanwhile = 1 for each command, received/s
+                commands/s with 100 events each = 100 for each command, commands/s
+                events/s that the reader gets meanwhile = 100 for each command, received/s
+                """ + DELAYS),
             new FigureTable(
                     PERFORMANCE,
                     "cold",

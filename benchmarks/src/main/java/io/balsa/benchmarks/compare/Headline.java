@@ -18,6 +18,7 @@ record Headline(Path directory, Figures.Setup setup) {
     static final String RATIO = "ratio";
 
     private static final String PEAK = "window-4096 throughput";
+    private static final String ALONE = "window-1 p50";
 
     /** The sentence of the first screen, with the range of the loads that have syncs. Empty if no load has a pair of runs. */
     String ratio() throws IOException {
@@ -44,7 +45,7 @@ record Headline(Path directory, Figures.Setup setup) {
             | medians, with `fsync` | Balsa %s | Aeron Cluster %s |
             |---|---|---|
             | commands of 256 bytes per second | %s, and %s with TLS | %s |
-            %s%s%s
+            %s%s%s%s%s
             Three nodes and a client shared %s and one disk, and Aeron Cluster is designed for a processor per thread, so expect other ratios on larger machines.
             %s\
             """.formatted(
@@ -53,11 +54,26 @@ record Headline(Path directory, Figures.Setup setup) {
                         median(ours(Part.DEFAULT), PEAK),
                         median(ours(Part.TLS), PEAK),
                         median(rival(Part.DEFAULT), PEAK),
+                        latencyLines("remote", Part.DEFAULT),
+                        latencyLines("embedded", Part.EMBEDDED),
                         ledgerLine("longest latency through a snapshot, ms", "through a snapshot, max ms"),
                         ledgerLine("heap, MiB", "heap, MiB"),
                         ledgerLine("restart of a follower, s", "restart, s"),
                         setup.processors(),
                         losses());
+    }
+
+    private String latencyLines(String place, Part part) throws IOException {
+        FigureRuns ours = ours(part);
+        FigureRuns rival = rival(part);
+        return """
+            | %1$s commit latency, one in flight: p50, ms | %2$s | %3$s |
+            | %1$s, at 20,000/s: p50 and p99, ms | %4$s | %5$s |
+            """.formatted(place, median(ours, ALONE), median(rival, ALONE), atRate(ours), atRate(rival));
+    }
+
+    private static String atRate(FigureRuns runs) {
+        return median(runs, "rate-20000 p50") + " and " + median(runs, "rate-20000 p99");
     }
 
     private String ledgerLine(String label, String name) throws IOException {

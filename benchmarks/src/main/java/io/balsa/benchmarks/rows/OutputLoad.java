@@ -5,12 +5,14 @@ import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.load.Measured;
 import io.balsa.benchmarks.load.Pace;
 import io.balsa.benchmarks.load.ProcessorTime;
+import io.balsa.benchmarks.load.WarmUp;
 import io.balsa.benchmarks.peer.Replies;
 import io.balsa.benchmarks.peer.Session;
 import io.balsa.benchmarks.peer.balsa.OutputsPeer;
 import io.balsa.benchmarks.peer.balsa.OutputsPeer.Output;
 import io.balsa.benchmarks.process.ProcessCluster;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 import org.agrona.DirectBuffer;
@@ -79,7 +81,13 @@ final class OutputLoad implements MessageListener, AutoCloseable {
     void findPeak(String what) throws Exception {
         long bytes = (long) Math.max(1, count) * run.options().payload();
         Pace full = Pace.closed(Math.clamp(WINDOW_BYTES / bytes, 1, WINDOW));
-        client.run(full, run.options().warmupS() * SECOND_NS);
+        if (count > 1) {
+            // A receiver that falls behind for long would miss outputs. The load of one output has compiled this code.
+            client.run(full, Math.ceilDiv(run.options().warmupS(), 4) * SECOND_NS);
+        } else if (!WarmUp.run(
+                run.cluster(), client, List.of(full), run.options().warmupS())) {
+            run.find(WarmUp.STILL_COMPILING, 1);
+        }
         awaitOutputs();
         long before = received.get();
         Measured measured = client.run(full, run.options().seconds() * SECOND_NS);

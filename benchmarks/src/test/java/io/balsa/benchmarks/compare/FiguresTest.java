@@ -180,7 +180,7 @@ class FiguresTest {
         CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--figures");
         List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
 
-        assertThat(jobs).hasSize(79).extracting(Job::repetition).isSorted();
+        assertThat(jobs).hasSize(96).extracting(Job::repetition).isSorted();
         assertThat(jobs)
                 .filteredOn(job -> job.arguments(directory, 1, 1).contains("--sustain"))
                 .containsExactly(jobs.getFirst());
@@ -222,7 +222,15 @@ class FiguresTest {
         assertThat(jobs("--figures", "--rows=main").stream()
                         .map(job -> job.row().id())
                         .distinct())
-                .containsExactly("ledger", "default", "ledger-uuid", "rolling-restart", "hosts");
+                .containsExactly(
+                        "ledger",
+                        "default",
+                        "embedded",
+                        "ledger-uuid",
+                        "messages",
+                        "events",
+                        "rolling-restart",
+                        "hosts");
 
         CompareOptions options = CommandLine.populateCommand(new CompareOptions(), "--figures", "--rows=deployment");
         List<Job> jobs = new Comparison(options, new PrintWriter(out)).jobs();
@@ -445,7 +453,7 @@ class FiguresTest {
     }
 
     @Test
-    void theReadmeHasFourRowsAndNamesEveryLoss() throws IOException {
+    void theReadmeHasEightRowsAndNamesEveryLoss() throws IOException {
         prepare(PAGE);
         rivalsLedger("shared", 1, 50);
         Path uuid = Files.createDirectory(directory.resolve("ledger-uuid"));
@@ -461,7 +469,7 @@ class FiguresTest {
                                 + " snapshot and failed commands (a million accounts with `UUID`s).");
         assertThat(Files.readAllLines(checkout.resolve("README.md")))
                 .filteredOn(line -> line.startsWith("| "))
-                .hasSize(1 + 4);
+                .hasSize(1 + 8);
     }
 
     @Test
@@ -482,6 +490,21 @@ class FiguresTest {
                         "| Balsa " + Peers.of("balsa").version() + " |",
                         "| 2,000, and 1,400 with TLS | 600 |",
                         "| 42 | 900 |");
+    }
+
+    @Test
+    void theReadmeHasTheCommitLatencyOfBothPlaces() throws IOException {
+        prepare(PAGE);
+        load(2, 20_000, 500);
+        Files.move(directory.resolve("default"), directory.resolve("embedded"));
+        load(2, 20_000, 2000);
+
+        assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
+        assertThat(checkout.resolve("README.md"))
+                .content()
+                .contains(
+                        "| remote, at 20,000/s: p50 and p99, ms | 2 and 2 |",
+                        "| embedded, at 20,000/s: p50 and p99, ms | 0.5 and 0.5 |");
     }
 
     @Test
@@ -552,6 +575,8 @@ class FiguresTest {
                 "ledger",
                 "failover,failover-timeout",
                 "crowd-transfer,crowd-close,crowd-kill",
+                "embedded",
+                "events",
                 "rolling-restart",
                 "hosts"
             })
