@@ -230,10 +230,14 @@ public final class DivergenceMonitor implements LoopPart {
     /** The id for a snapshot of the present state, which is at that index. It names the snapshot's author. */
     public long newSnapshotId(long index, long random) {
         replay.onSnapshot();
+        return lineage.newSnapshotId(index, random, parts == null ? lineage.origin() : parts.witnesses.origin());
+    }
+
+    /** A snapshot of the present state, which is at that index, begins. */
+    public void onSnapshot(long index) {
         if (parts != null && taker.hasHashed(index)) {
             parts.witnesses.secondHash.onSnapshot(index);
         }
-        return lineage.newSnapshotId(index, random, parts == null ? lineage.origin() : parts.witnesses.origin());
     }
 
     /** The next entry is about to be applied, or to fire its timers. May be called again for the same entry. */
@@ -756,7 +760,8 @@ public final class DivergenceMonitor implements LoopPart {
     /** Whether it needs no turn until a report arrives or an entry is applied. */
     @Override
     public boolean isIdle() {
-        return !service.isFenced() && !awaitsVotes && !decisions.isStoring() && !defersSnapshots();
+        boolean owesHash = parts != null && hasState() && parts.witnesses.secondHash.isOwedAt(appliedIndex);
+        return !service.isFenced() && !awaitsVotes && !decisions.isStoring() && !defersSnapshots() && !owesHash;
     }
 
     private boolean hasState() {

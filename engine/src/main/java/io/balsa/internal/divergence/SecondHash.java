@@ -25,14 +25,21 @@ final class SecondHash {
 
     /** A snapshot begins, and the hash of its index was taken before. */
     void onSnapshot(long index) {
-        earlierIndex = index == doubtedIndex ? earlierIndex : doubtedIndex;
-        doubtedIndex = index;
-        isOwed = true;
+        if (!hasher.isAbsent()) {
+            earlierIndex = index == doubtedIndex ? earlierIndex : doubtedIndex;
+            doubtedIndex = index;
+            isOwed = true;
+        }
+    }
+
+    /** Whether a state at that index waits for the hasher's share of time. */
+    boolean isOwedAt(long index) {
+        return isOwed && index == doubtedIndex && !hasher.isAbsent();
     }
 
     /** The state machine is between two entries, at that index. */
     void poll(long index, @Nullable BackgroundTasks tasks) {
-        if (isOwed && index == doubtedIndex && hasher.isReady()) {
+        if (isOwedAt(index) && hasher.isReady()) {
             isOwed = false;
             onHash(index, hasher.hash(index, tasks));
         }
@@ -53,8 +60,8 @@ final class SecondHash {
         isOwed = false;
     }
 
-    /** The index up to which the snapshots have the state that led to that check. */
+    /** The index up to which the snapshots have the state that led to that check. Only the newest doubt is known, so it counts for all checks before it. */
     long coveredBy(long checkIndex) {
-        return checkIndex > 0 && checkIndex <= doubtedIndex && !hasher.isAbsent() ? checkIndex - 1 : checkIndex;
+        return checkIndex > 0 && checkIndex <= doubtedIndex ? checkIndex - 1 : checkIndex;
     }
 }

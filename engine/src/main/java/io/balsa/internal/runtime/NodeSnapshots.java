@@ -522,6 +522,7 @@ final class NodeSnapshots
     /** On a full disk, events that no cursor holds must not prevent the snapshots that free it. */
     @Override
     public @Nullable Flushable onSnapshot() {
+        applier.divergence.onSnapshot(applier.appliedIndex());
         FeedEvents state = service.feed().events();
         boolean isQuietStored = state.isRequested() || service.clusterVersion() >= RuleVersions.STORED_EVENTS;
         boolean isHeld = cursors.neededFrom() != Long.MAX_VALUE;
