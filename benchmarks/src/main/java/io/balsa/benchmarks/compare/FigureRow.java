@@ -322,8 +322,8 @@ record FigureRow(Part part, boolean isTiny) implements Row {
             case CROWD_TRANSFER, CROWD_CLOSE, CROWD_KILL -> 20 + warmupS + (seconds + 6) * CHANGES;
             case DEFAULT, TLS -> 6 + coldS() + longestS + 3 * seconds;
             case EMBEDDED, PAGE_CACHE, READS -> 6 + longestS + 3 * seconds;
-            case MESSAGES -> 60 + longestS + 6 * (warmupS + seconds);
-            case EVENTS -> 20 + longestS + 3 * (warmupS + seconds);
+            case MESSAGES -> 60 + 4 * longestS + 2 * warmupS + 7 * seconds;
+            case EVENTS -> 20 + 2 * longestS + 2 * warmupS + 4 * seconds;
             case COLD -> 6 + coldS();
             case TYPED -> 6 + longestS + seconds;
             case OVERLOAD, OVERLOAD_READS, OVERLOAD_CROWD ->
