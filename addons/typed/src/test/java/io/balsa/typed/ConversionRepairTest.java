@@ -103,15 +103,20 @@ class ConversionRepairTest {
     /** Node 1 is wrong, node 3 has copied it, and node 2 is right. */
     private void dispute() {
         lead(1);
-        node(3).crash();
-        while (node(1).firstIndex() <= node(3).lastIndex() + 1) {
+        while (node(3).firstIndex() == 1) {
             write(20);
         }
-        // The fault strikes at an index that node 2 has confirmed already, so the snapshot counts as witnessed.
+        // A member without a state gets a snapshot that has no witness, if there is no other.
+        node(3).crash();
+        node(3).storage().deleteAllSnapshots();
         write(1);
+        node(1).storage().deleteAllSnapshots();
         simulation.divergences.cause(node(1), Divergences.Symptom.STATE);
         cluster.snapshot();
+        node(2).crash();
         restart(Old::new, 3);
+        simulation.until("the copy", LONG, () -> !node(3).isMissingState());
+        restart(Old::new, 2);
         write(3);
         assertThat(Divergences.hasWrongState(node(3))).isTrue();
         assertThat(Divergences.stateOf(node(2))).isEqualTo(State.DISPUTED);
