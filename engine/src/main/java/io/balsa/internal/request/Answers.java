@@ -191,7 +191,7 @@ public final class Answers implements LoopPart {
     private ReplyBatch memberBatch(int memberId) {
         ReplyBatch batch = members.get(memberId);
         if (batch == null) {
-            batch = new ReplyBatch(context, Requester.MEMBER, memberId);
+            batch = new ReplyBatch(context, null, Requester.MEMBER, memberId);
             members.put(memberId, batch);
         }
         return batch;

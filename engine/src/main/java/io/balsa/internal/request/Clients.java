@@ -95,7 +95,7 @@ public final class Clients implements LoopPart {
         mayHoldBuffers = true;
         Client client = clients.get(link);
         if (client != null && client.replies == null) {
-            client.replies = new ReplyBatch(context, Requester.CLIENT, link);
+            client.replies = new ReplyBatch(context, service, Requester.CLIENT, link);
         }
         return client == null ? null : client.replies;
     }

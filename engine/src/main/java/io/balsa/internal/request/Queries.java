@@ -505,7 +505,7 @@ public final class Queries implements LoopPart {
 
     /** In a frame of its own, because the replies of this turn may have to wait for messages. */
     private void reportRunning() {
-        ReplyBatch report = new ReplyBatch(context, asking.kind, asking.source);
+        ReplyBatch report = new ReplyBatch(context, null, asking.kind, asking.source);
         report.running(asking.correlationId);
         report.flush();
         report.close();

@@ -7,12 +7,14 @@ import io.balsa.codec.RepliesDecoder.ReplyDecoder;
 import io.balsa.codec.RepliesEncoder;
 import io.balsa.codec.RepliesEncoder.ReplyEncoder;
 import io.balsa.codec.ReplyStatus;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.node.Counter;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the replies of one turn to one client or member, several in a frame. When the receiver is too slow even for the channel's queue,
@@ -34,6 +36,7 @@ public final class ReplyBatch {
     private final ResultBlock rest = new ResultBlock();
     private final ResultBlock part = new ResultBlock();
     private final LoopContext context;
+    private final @Nullable Service service;
     final ReplyChannel channel;
 
     /** Correlation ids of the dropped replies. */
@@ -50,7 +53,9 @@ public final class ReplyBatch {
     private boolean isListed;
     private boolean isClosed;
 
-    ReplyBatch(LoopContext context, int kind, long source) {
+    /** @param service null unless a remote client gets results, and must know their terms (Rule 82) */
+    ReplyBatch(LoopContext context, @Nullable Service service, int kind, long source) {
+        this.service = service;
         this.context = context;
         this.channel = new ReplyChannel(
                 context, kind, source, context.limits().backlogs().maxReplyBacklogBytes());
@@ -193,7 +198,7 @@ public final class ReplyBatch {
         }
         count = 0;
         reply.resetCountToIndex();
-        replies.leaderId(context.leaderId()).lastTerm(OwnHistory.termOf(context.raft(), lastIndex));
+        replies.leaderId(context.leaderId()).lastTerm(lastTerm());
         lastIndex = 0;
         int blockLength = replies.limit() > channel.maxFrameLength() ? dropLastTerm() : RepliesEncoder.BLOCK_LENGTH;
         channel.envelope(frame, RepliesEncoder.TEMPLATE_ID, blockLength);
@@ -207,6 +212,12 @@ public final class ReplyBatch {
             return false;
         }
         return true;
+    }
+
+    /** A log that is being repaired may lack the entries that the state reflects. */
+    private long lastTerm() {
+        long term = OwnHistory.termOf(context.raft(), lastIndex);
+        return term == 0 && lastIndex > 0 && service != null ? service.forks().term() : term;
     }
 
     /** Limits that fit exactly in earlier releases leave no room for that field beside the longest result. @return the new length of the block */
