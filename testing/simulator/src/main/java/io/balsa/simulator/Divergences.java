@@ -86,7 +86,12 @@ public final class Divergences {
         }
         simulation.note("the state machine of node %d diverges", node.id());
         node.host().wasMadeToDiverge = true;
-        lastFault = new Fault(node.id(), node.appliedIndex(), node.monotonicNs(), config.checkIntervalNs());
+        // While its log is backfilled, a node reports less than its state has.
+        long index = Math.max(node.appliedIndex(), replica.restoredIndex);
+        if (index > node.appliedIndex()) {
+            simulation.judgements.reach("a state diverges that is ahead of its log");
+        }
+        lastFault = new Fault(node.id(), index, node.monotonicNs(), config.checkIntervalNs());
         operator.onFault();
         faults++;
         operator.watch();

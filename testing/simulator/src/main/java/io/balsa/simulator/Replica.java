@@ -70,6 +70,9 @@ final class Replica implements StateMachine {
     private boolean isDiscarded;
     private boolean isPaused;
     private long lastCommand;
+    /** Of the snapshot that it last restored; 0 for none. */
+    long restoredIndex;
+
     private PublishedEvents.Input lastInput = PublishedEvents.Input.NONE;
     private long appliedStateHash;
     private @Nullable AssertionError failure;
@@ -507,6 +510,7 @@ final class Replica implements StateMachine {
             // Another release of a typed state machine has other hashes.
             long hash = format == 0 || (written & FORMAT_BITS) == format ? written : hashOf(first);
             lastCommand = command;
+            restoredIndex = index;
             appliedStateHash = hash;
             require(hashOf(first) == hash, "another state than was written into the snapshot of", index);
             require(hashOf(second) == hash, "two states out of the snapshot of", index);
