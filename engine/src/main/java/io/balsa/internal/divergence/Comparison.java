@@ -18,6 +18,8 @@ final class Comparison {
     long equalStateAt;
     /** Whether the last report had a dissent that was not known. */
     boolean hasNewDissent;
+    /** Of any report: the last check that only results could decide, and whose digests cover different entries; 0 for none. */
+    long unalignedAt;
 
     private final Checks checks;
     private final Votes votes;
@@ -41,6 +43,7 @@ final class Comparison {
         votes.forgetAll();
         digestAgreedAt = 0;
         stateAgreedAt = 0;
+        unalignedAt = 0;
     }
 
     /** Returns the first dissent that a majority shares; null for none. */
@@ -115,6 +118,8 @@ final class Comparison {
             peer.onEqualCheck(index, haveHashes || resultsShowEqualStates(peer, position));
             hasEqual = true;
             equalStateAt = !haveHashes && expectsHashes(report) ? equalStateAt : index;
+        } else if (hasSameFormat && !expectsHashes(report)) {
+            unalignedAt = index;
         }
     }
 

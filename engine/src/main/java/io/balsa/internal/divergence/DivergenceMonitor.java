@@ -634,7 +634,12 @@ public final class DivergenceMonitor implements LoopPart {
         return !awaitingWitness().isEmpty();
     }
 
-    /** Those members. */
+    /** Rule 53: whether such a member waits because the newest checks cannot be compared. The next entry begins an interval that all have in common. */
+    public boolean needsEntryForWitness() {
+        return parts != null && parts.comparison.unalignedAt == appliedIndex && withholdsSnapshots();
+    }
+
+    /** The members that cannot catch up for want of a witness. */
     public List<Integer> awaitingWitness() {
         return parts == null ? List.of() : parts.witnesses.waiting();
     }

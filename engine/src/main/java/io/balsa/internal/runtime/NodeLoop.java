@@ -200,15 +200,17 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         work += parts.forwards.send();
         parts.queries.ask();
         parts.proposals.expiry.poll();
-        advanceTimeForTimers();
+        advanceTime();
     }
 
-    /** A timer fires only when an entry carries the time. An entry in flight carries one too, and may cancel the timer. */
-    private void advanceTimeForTimers() {
+    /** A timer fires, and an interval of checks ends, only when an entry carries the time. An entry in flight carries one too, and may cancel the timer. */
+    private void advanceTime() {
         parts.load.timers.appendPartIfDue();
         if (raft.takesCommands()
                 && parts.applier.appliedIndex() == raft.lastIndex()
-                && (parts.load.timers.isRoundDue() || parts.service.hasEvictions())) {
+                && (parts.load.timers.isRoundDue()
+                        || parts.service.hasEvictions()
+                        || parts.applier.divergence.needsEntryForWitness())) {
             raft.origin(0, 0, clock.stampMs());
             raft.append(EntryType.NO_OP, NO_PAYLOAD, 0, 0);
         }

@@ -151,6 +151,22 @@ class WitnessedStateTest extends DisputeFixture {
         assertDisputeStays();
     }
 
+    /** The restarted leader's digest begins at its snapshot, and so covers other entries than that of its witness. */
+    @Test
+    void aMemberCatchesUpWithAnIdleClusterThatHasNoStateHash() {
+        Node paused = leaveThirdBehind(false);
+        dropReports(2, 1);
+        dropReports(1, 2);
+        purge();
+        restart(1);
+        cluster.network.heal();
+        lead(1);
+
+        resume(paused);
+
+        cluster.until("the catch-up", () -> node(3).adder.sum() == rightSum);
+    }
+
     @Test
     void noTimeoutLetsAStateWithoutAWitnessReplaceAnother() {
         Node paused = loseEveryWitnessedSnapshot(100);
