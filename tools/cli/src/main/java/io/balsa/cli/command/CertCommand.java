@@ -179,7 +179,7 @@ final class CertCommand implements Callable<Integer> {
                 text.println("# As options of balsa, curl, and redis-cli --tls: " + files.options(holder));
             }
         }
-        text.println("\nA cluster that already runs needs mode = prefer on all nodes first. No node needs "
+        text.println("\nA cluster that runs without TLS needs mode = prefer on all nodes first. No node needs "
                 + files.authorityKey() + "; keep it elsewhere, because it can issue any certificate.");
         text.flush();
     }
