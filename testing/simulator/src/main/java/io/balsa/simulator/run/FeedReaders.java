@@ -57,7 +57,7 @@ final class FeedReaders {
     private final HistoryRecords histories;
     private final List<SimClient> remote;
     private final List<Reader> readers = List.of(new Reader(true), new Reader(false));
-    /** Closed, but their processes may still have calls about the cursor. */
+    /** Closed, but their processes may still have calls about the cursor or the events. */
     private final List<SimFeed> abandoned = new ArrayList<>();
 
     /** From then on, the cursor stays where it is, as if its reader were down. */
@@ -410,9 +410,7 @@ final class FeedReaders {
         void close() {
             if (open != null) {
                 open.feed().close();
-                if (hasCursor) {
-                    abandoned.add(open);
-                }
+                abandoned.add(open);
                 open = null;
             }
         }
