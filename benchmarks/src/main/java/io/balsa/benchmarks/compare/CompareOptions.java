@@ -45,11 +45,12 @@ final class CompareOptions extends MeasureOptions {
             names = "--figures",
             description =
                     "Measures the figures of docs/performance.md into target/figures, in one to three hours. It has its"
-                            + " own rows: ledger, tls, default, ledger-uuid, page-cache, overload, overload-reads,"
-                            + " overload-crowd, failover, failover-timeout, crowd-transfer, crowd-close, crowd-kill,"
-                            + " reads, rolling-restart and hosts. On request there are cold, typed, idle-clients and"
-                            + " many-groups. --rows also takes the selections main, deployment and plain. The same"
-                            + " command again repeats the runs that were still compiling.")
+                            + " own rows: ledger, tls, default, embedded, ledger-uuid, page-cache, overload,"
+                            + " overload-reads, overload-crowd, failover, failover-timeout, crowd-transfer,"
+                            + " crowd-close, crowd-kill, reads, messages, events, rolling-restart and hosts. On"
+                            + " request there are cold, typed, idle-clients and many-groups. --rows also takes the"
+                            + " selections main, deployment and plain. The same command again repeats the runs that"
+                            + " were still compiling.")
     private boolean figures;
 
     @Option(

@@ -32,7 +32,7 @@ record Figures(Path directory) {
             boolean isEthernet) {
         String text() {
             return """
-                All figures on this page are of one build of Balsa %s, and of Aeron Cluster %s. %s
+                All tables on this page are of one build of Balsa %s, and of Aeron Cluster %s. %s
 
                 Each measurement took %d s, unless its line says otherwise. With `--warmup %d`, a warm-up took at most %d s.
                 """.formatted(version, rivalVersion, machine, seconds, warmupS, Plateau.MOST_WARMUPS * warmupS);

@@ -105,12 +105,12 @@ record Headline(Path directory, Figures.Setup setup) {
         }
         titles.computeIfAbsent(OverloadTable.read(directory).lost(), _ -> new ArrayList<>())
                 .add("the sweep of overload");
-        List<String> clauses = titles.entrySet().stream()
+        List<String> items = titles.entrySet().stream()
                 .filter(entry -> !entry.getKey().isEmpty())
-                .map(entry -> listed(entry.getKey()) + " (" + String.join("; ", entry.getValue()) + ")")
+                .map(entry -> "- " + listed(entry.getKey()) + " (" + String.join("; ", entry.getValue()) + ")\n")
                 .toList();
         return "Of [all comparisons](" + FigureTable.PERFORMANCE + "), Balsa loses "
-                + (clauses.isEmpty() ? "none" : "in " + String.join(", and in ", clauses)) + ".\n";
+                + (items.isEmpty() ? "none.\n" : "in these:\n\n" + String.join("", items));
     }
 
     private static String listed(List<String> items) {

@@ -324,7 +324,7 @@ class FiguresTest {
                 .contains(">Aeron Cluster<", ">5,000<", ">its bystander<");
         assertThat(checkout.resolve("README.md"))
                 .content()
-                .contains("loses in latency at some rates below the capacity (the sweep of overload).");
+                .contains("loses in these:\n\n- latency at some rates below the capacity (the sweep of overload)\n\n");
     }
 
     @Test
@@ -462,11 +462,14 @@ class FiguresTest {
         Files.move(directory.resolve("ledger/balsa-balanced-2.json"), uuid.resolve("balsa-balanced-1.json"));
 
         assertThat(figures("--publish " + checkout)).isZero();
-        assertThat(checkout.resolve("README.md"))
-                .content()
-                .contains(
-                        "loses in commands/s between snapshots (ten million accounts), and in longest latency through a"
-                                + " snapshot and failed commands (a million accounts with `UUID`s).");
+        String losses = """
+            loses in these:
+
+            - commands/s between snapshots (ten million accounts)
+            - longest latency through a snapshot and failed commands (a million accounts with `UUID`s)
+
+            """;
+        assertThat(checkout.resolve("README.md")).content().contains(losses);
         assertThat(Files.readAllLines(checkout.resolve("README.md")))
                 .filteredOn(line -> line.startsWith("| "))
                 .hasSize(1 + 8);
@@ -514,7 +517,9 @@ class FiguresTest {
         ledger("aeron-shared-1", 42, Map.of("elections", 0.0, "automatic snapshots", 0.0));
 
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
-        assertThat(checkout.resolve("README.md")).content().contains("loses in elections (ten million accounts).");
+        assertThat(checkout.resolve("README.md"))
+                .content()
+                .contains("loses in these:\n\n- elections (ten million accounts)\n\n");
     }
 
     @Test
