@@ -14,7 +14,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rule 53: the leader diverges while a minority is down. The others crash before a check, so that minority copies its state. Then nodes restart at random. */
+/**
+ * Rule 53: the leader diverges while a minority is down. The others crash before a check, so that minority, which has lost its state, waits for a witness.
+ * It copies the fault if the operator names the leader. Then nodes restart at random.
+ */
 class CopiedStateSeedsTest {
     private static final int SEEDS = 4 * Integer.getInteger("test.effort", 1);
 
@@ -47,9 +50,9 @@ class CopiedStateSeedsTest {
         int nodes = seed % 2 == 0 ? 5 : 3;
         StringBuilder plan = new StringBuilder("seed=" + seed + " nodes=" + nodes);
         plan.append(" safety-ms=12000 think-ms=30 segment-bytes=8192 snapshot-log-bytes=256 check-ms=500");
-        plan.append("; 1.500s transfer successor=1");
+        plan.append(" catch-up-bytes=8192; 1.500s transfer successor=1");
         for (int id = nodes / 2 + 2; id <= nodes; id++) {
-            plan.append("; 2.000s crash node=" + id);
+            plan.append("; 2.500s crash node=" + id + "; 2.600s lose-snapshots node=" + id + " how=damaged");
         }
         plan.append("; 3.010s diverge node=1 in=state");
         for (int id = 2; id <= nodes; id++) {
