@@ -65,6 +65,11 @@ public record ClusterSettings(
         return new ClusterSettings(durability, profile, overrides, directory, joiningAddress);
     }
 
+    /** The same for a node that joins later, at that address. */
+    public ClusterSettings joiningAt(String address) {
+        return new ClusterSettings(durability, profile, overrides, drivers, address);
+    }
+
     /** Names the size of datagrams, for reports. */
     public String datagrams() {
         AeronConfig.UdpConfig udp = ofClient("").udp();

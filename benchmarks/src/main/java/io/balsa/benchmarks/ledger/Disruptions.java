@@ -80,12 +80,8 @@ record Disruptions(ProcessCluster cluster, SteadyLoad load, Findings findings) {
     /** The follower dies, and a member with a new id, a new address and no data takes its place. */
     private void replaceFollower() throws IOException, InterruptedException {
         BenchNode node = cluster.nodes().get((leader().node() + 1) % Spec.NODES);
-        String address = cluster.ground().members().address(node.node(), 1);
         node.kill();
-        cluster.reconfigure(
-                node,
-                "balsa { node { id = %d, address = \"%s\" }, journal.directory = \"%s\" }"
-                        .formatted(NEW_ID, address, cluster.spec().directory().resolve("node-" + NEW_ID)));
+        String address = cluster.replace(node);
         long beganNs = System.nanoTime();
         node.start();
         node.facts(); // waits for the start

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Where the nodes of one cluster are heard, and their client. Nodes count from 0.
@@ -30,7 +31,17 @@ public record Members(List<String> hosts, List<Integer> ports, String clientHost
                 drivers.toString());
     }
 
-    /** The first address of each node. */
+    /** The same with one more node, of number {@link Spec#NODES}. It has the machine of that node, and its second port. */
+    public Members withReplacementOf(int node) {
+        return new Members(
+                Stream.concat(hosts.stream(), Stream.of(hosts.get(node))).toList(),
+                Stream.concat(ports.stream(), Stream.of(ports.get(node * PORTS + 1)))
+                        .toList(),
+                clientHost,
+                drivers);
+    }
+
+    /** The first address of each node that the cluster begins with. */
     public List<String> addresses() {
         return IntStream.range(0, Spec.NODES).mapToObj(node -> address(node, 0)).toList();
     }

@@ -31,19 +31,23 @@ record NodeTask(
         Members members,
         int node) {
     static NodeTask of(DistributedPeer peer, Spec spec, Ground ground, int node) {
+        return of(peer, spec, ground.directory(node), ground.members(), node);
+    }
+
+    static NodeTask of(DistributedPeer peer, Spec spec, Path directory, Members members, int node) {
         return new NodeTask(
                 peer.name(),
                 spec.mode(),
                 spec.fsync(),
                 spec.payload(),
-                ground.directory(node).toString(),
+                directory.toString(),
                 spec.settings(),
                 spec.stateBytes(),
                 spec.accounts(),
                 spec.hasNames(),
                 spec.network(),
                 spec.cost(),
-                ground.members(),
+                members,
                 node);
     }
 

@@ -2,6 +2,7 @@ package io.balsa.benchmarks.process;
 
 import io.balsa.benchmarks.peer.Cluster;
 import io.balsa.benchmarks.peer.DistributedPeer;
+import io.balsa.benchmarks.peer.Members;
 import io.balsa.benchmarks.peer.NodeWork;
 import io.balsa.benchmarks.peer.Peer;
 import io.balsa.benchmarks.peer.Place;
@@ -98,10 +99,11 @@ public final class ProcessCluster implements Cluster {
         return spec;
     }
 
-    /** Adds settings for the next starts of one node on this machine. */
-    public void reconfigure(BenchNode node, String settings) throws IOException {
-        Spec changed = spec.withState(spec.stateBytes(), settings);
-        launcher.writeTask(node.node(), NodeTask.of(peer, changed, ground(), node.node()));
+    /** From its next start, that process on this machine runs a new node, of number {@link Spec#NODES}. Returns the new address. */
+    public String replace(BenchNode node) throws IOException {
+        Members members = ground().members().withReplacementOf(node.node());
+        launcher.writeTask(node.node(), NodeTask.of(peer, spec, ground().directory(node.node()), members, Spec.NODES));
+        return members.address(Spec.NODES, 0);
     }
 
     /** All, in order. */

@@ -47,6 +47,7 @@ final class BalsaNode implements LedgerNode {
         Leadership leadership = new Leadership();
         BalsaConfig config = ClusterSettings.of(spec)
                 .withDrivers(members.drivers())
+                .joiningAt(node < Spec.NODES ? "" : members.address(node, 0))
                 .at(node + 1, members.addresses(), spec.directory());
         RaftNode started = RaftNode.builder(timeline.after("configuration", config))
                 .journal((identity, own) -> timeline.after("journal", ChronicleJournal.open(identity, own)))
