@@ -51,18 +51,14 @@ public final class PendingCalls {
     /** Streams in which a request has ended, so that others may be released or cancelled; null until there is one. */
     private @Nullable ArrayDeque<CallStream> dueStreams;
 
+    /** Null in an idle process. */
+    private @Nullable Outages outages;
+
     private boolean hasGuards;
     private int callLimit = Integer.MAX_VALUE;
     private long nextSerial;
     private long heldBytes;
     private long turnNs;
-
-    /** When a node last sent a result, or was busy. */
-    private long heardAtNs;
-
-    // The longest time without that which has ended since the oldest open call was made.
-    private long silentFromNs;
-    private long silentUntilNs;
 
     // A token is a slot in its lower half and the generation of that slot in its upper half.
     private IntArrayList freeSlots = noFreeSlots();
@@ -101,7 +97,7 @@ public final class PendingCalls {
         delivery = new OutcomeDelivery(queue, completions, events, interrupts);
         forms = new CallForms(queue, limits, clock, unknownOutcomes, events);
         forms.feeds().seed(chance);
-        turnNs = heardAtNs = silentFromNs = silentUntilNs = clock.nanoTime();
+        turnNs = clock.nanoTime();
     }
 
     /** As {@link CallQueue#batchLimit}. */
@@ -151,26 +147,21 @@ public final class PendingCalls {
         return turnNs;
     }
 
-    /** A node has sent a result, or is busy. Either shows that there is no outage. */
-    public void onSignOfLife() {
-        long calledAtNs = first == null ? turnNs : first.calledAtNs();
-        if (partNs(heardAtNs, turnNs, calledAtNs) > partNs(silentFromNs, silentUntilNs, calledAtNs)) {
-            silentFromNs = heardAtNs;
-            silentUntilNs = turnNs;
-        }
-        heardAtNs = turnNs;
+    /** A node has sent a result for that request, or is busy. Either shows that there was no outage {@code stalledNs} ago. */
+    public void onSignOfLife(Request request, long stalledNs) {
+        outages().onSignOfLife(first, request.isRead(), stalledNs, turnNs);
     }
 
-    /** Whether an outage, perhaps the present one, has taken most of a request's timeout. */
+    /** Whether outages, perhaps with the present one, have taken most of a request's timeout. */
     public boolean hasOutageMadeLate(Request request) {
-        long earlierNs = partNs(silentFromNs, silentUntilNs, request.calledAtNs());
-        long presentNs = partNs(heardAtNs, turnNs, request.calledAtNs());
-        return Math.max(earlierNs, presentNs) > Math.max(request.timeoutNs() / 2, OUTAGE_NS);
+        return outages().lostNs(request, turnNs) > Math.max(request.timeoutNs() / 2, OUTAGE_NS);
     }
 
-    /** How much of an interval lies after a call; negative if it ended before. */
-    private static long partNs(long beginNs, long endNs, long calledAtNs) {
-        return Math.min(endNs - beginNs, endNs - calledAtNs);
+    private Outages outages() {
+        if (outages == null) {
+            outages = new Outages(first == null ? turnNs : first.calledAtNs());
+        }
+        return outages;
     }
 
     /** Takes what callers have queued. Requests that expired meanwhile end here. @return how many calls there were */
@@ -356,6 +347,7 @@ public final class PendingCalls {
         queue.releaseBuffers();
         numbers.shrink();
         delivery.releaseBuffers();
+        outages = requests == 0 ? null : outages;
         if (requests == 0 && slots.length > FIRST_SLOTS) {
             removeSlots();
         }
@@ -426,7 +418,7 @@ public final class PendingCalls {
     /** The first calls without an outcome were applied: as many as the block has results, which must not be more than there are. */
     public void applied(Request request, ResultBlock block) {
         int count = block.count();
-        onSignOfLife();
+        onSignOfLife(request, 0);
         request.onApplied(block.index() + count);
         releaseCalls(request, count, true);
         CallStream stream = request.stream();

@@ -104,6 +104,9 @@ public final class Request extends CallBuffer {
     /** Of its first call. Calls that join a lane later have higher ones. */
     public long serial;
 
+    /** How much of its time has gone to {@link Outages} that are over. */
+    long outageNs;
+
     // When, and in which epoch, it last left.
     public long sentAtNs;
     public long epoch;
@@ -158,6 +161,7 @@ public final class Request extends CallBuffer {
         this.kind = kind;
         this.segment = segment;
         this.calledAtNs = nowNs;
+        this.outageNs = 0;
         this.firstDeadlineNs = deadlineNs;
         this.deadlineNs = deadlineNs;
         return this;
@@ -167,6 +171,7 @@ public final class Request extends CallBuffer {
     Request onBegunAsPart(Request whole, int position) {
         onBegun(whole.kind, whole.segment, whole.calledAtNs, whole.deadlineNs);
         serial = whole.serial + position;
+        outageNs = whole.outageNs;
         rejection = whole.rejection;
         isInDoubt = whole.isInDoubt;
         wasSuperseded = whole.wasSuperseded;

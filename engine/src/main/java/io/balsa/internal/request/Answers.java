@@ -19,12 +19,14 @@ public final class Answers implements LoopPart {
     private final ResultBlock single = new ResultBlock();
     private final Sender sender;
     private final Clients clients;
+    private final LoadLimit load;
     private IntPredicate isUp = member -> true;
 
-    public Answers(LoopContext context, Sender sender, Clients clients) {
+    public Answers(LoopContext context, Sender sender, Clients clients, LoadLimit load) {
         this.context = context;
         this.sender = sender;
         this.clients = clients;
+        this.load = load;
     }
 
     /** The result of a request that is no batch. */
@@ -52,26 +54,25 @@ public final class Answers implements LoopPart {
 
     /** Refuses a request that its sender repeats, later or in parts, so that it does not count as a failed call. */
     void putOff(Requester requester, Reason reason) {
-        if (requester.kind == Requester.LOCAL) {
-            sender.onNotAppended(requester.correlationId, reason, false);
-        } else {
-            ReplyBatch batch = batchFor(requester);
-            if (batch != null) {
-                batch.notAppended(requester.correlationId, reason);
-            }
-        }
+        putOff(requester, reason, false);
     }
 
     /** As {@link #putOff(Requester, Reason)}, for a request that was not admitted (Rule 89). */
     void putOff(Requester requester, QueueLimit.Verdict verdict) {
-        if (verdict != QueueLimit.Verdict.SLOW_START || requester.ignoresSlowStart) {
-            putOff(requester, verdict == QueueLimit.Verdict.SPLIT ? Reason.TOO_LARGE : Reason.BUSY);
-        } else if (requester.kind == Requester.LOCAL) {
-            sender.onNotAppended(requester.correlationId, Reason.BUSY, true);
+        putOff(
+                requester,
+                verdict == QueueLimit.Verdict.SPLIT ? Reason.TOO_LARGE : Reason.BUSY,
+                verdict == QueueLimit.Verdict.SLOW_START && !requester.ignoresSlowStart);
+    }
+
+    private void putOff(Requester requester, Reason reason, boolean isSlowStart) {
+        long stalledNs = reason == Reason.BUSY ? load.stalledNs() : 0;
+        if (requester.kind == Requester.LOCAL) {
+            sender.onNotAppended(requester.correlationId, reason, stalledNs, isSlowStart);
         } else {
             ReplyBatch batch = batchFor(requester);
             if (batch != null) {
-                batch.slowStart(requester.correlationId);
+                batch.putOff(requester.correlationId, reason, stalledNs, isSlowStart);
             }
         }
     }

@@ -33,6 +33,8 @@ public final class LoadLimit implements LoopPart {
     private final @Nullable Host host;
     private final long delayNs;
     private final CommitDelay commits;
+    private final Standstill commitStall = new Standstill();
+    private final Standstill readStall = new Standstill();
 
     // Null without senders, because a host has very many loops.
     private @Nullable AdmittedCommands commands;
@@ -42,6 +44,7 @@ public final class LoadLimit implements LoopPart {
     private @Nullable RecentMedian readRounds;
 
     private long busyAtPollNs;
+    private long stalledNs;
     private long refusedCommands;
     private long refusedReads;
 
@@ -94,6 +97,28 @@ public final class LoadLimit implements LoopPart {
         }
         long overloadedNs = commands == null ? 0 : commands.limit.overloadedNs(nowNs);
         replication.onLoad(commandCost.predictNs(1), commandCost.callNs(), commandCost.totalNs(), overloadedNs);
+        timeStalls(nowNs);
+    }
+
+    /** Time in the state machine, or in other groups of a busy host, is load and no stall. */
+    private void timeStalls(long nowNs) {
+        boolean mayStall = !isHostBusy();
+        boolean awaitsCommit = mayStall && context.isLeader() && raft.commitIndex() < raft.lastIndex();
+        long readsDone = mayStall && reads != null && reads.senders.queuedNs() > 0
+                ? reads.senders.done()
+                : Standstill.NOTHING_WAITS;
+        long unusedNs = nowNs - busyAtPollNs;
+        stalledNs = Math.max(
+                commitStall.poll(awaitsCommit ? raft.commitIndex() : Standstill.NOTHING_WAITS, unusedNs),
+                readStall.poll(readsDone, unusedNs));
+    }
+
+    /**
+     * For how long, as of the last turn, entries or reads have waited and none has been committed or answered. A refusal says so, because stalled
+     * disks or members fill the queues under any load.
+     */
+    long stalledNs() {
+        return stalledNs;
     }
 
     /** Within a slice: the entry or command at that index is next. */

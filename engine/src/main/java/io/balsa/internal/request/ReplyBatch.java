@@ -107,8 +107,10 @@ public final class ReplyBatch {
         reply.index(expectedNumber);
     }
 
-    void slowStart(long correlationId) {
-        refuse(correlationId, ReplyStatus.SLOW_START, Reason.BUSY);
+    /** @param stalledNs as {@link LoadLimit#stalledNs} with {@link Reason#BUSY}; else 0 */
+    void putOff(long correlationId, Reason reason, long stalledNs, boolean isSlowStart) {
+        refuse(correlationId, isSlowStart ? ReplyStatus.SLOW_START : ReplyStatus.NOT_APPENDED, reason);
+        reply.index(stalledNs);
     }
 
     void unknown(long correlationId, Reason reason) {

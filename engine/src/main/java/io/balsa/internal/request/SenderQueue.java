@@ -40,6 +40,7 @@ final class SenderQueue {
     // Sums over the accounts.
     private long queuedNs;
     private long onTrust;
+    private long done;
 
     SenderQueue(long delayNs, long nowNs) {
         this.delayNs = delayNs;
@@ -76,6 +77,11 @@ final class SenderQueue {
     /** How many calls in the queue exceed the windows of their senders. */
     long onTrust() {
         return onTrust;
+    }
+
+    /** How many calls have been applied or answered so far. */
+    long done() {
+        return done;
     }
 
     boolean hasSenders() {
@@ -189,6 +195,7 @@ final class SenderQueue {
                 recentCalls = 0;
             }
             recentCalls += calls;
+            done += calls;
             hasPresentResult = true;
             // A steady stream has few calls in the queue, and yet a short pause must not hold it up.
             mostWindow = Math.max(mostWindow, recentCalls);

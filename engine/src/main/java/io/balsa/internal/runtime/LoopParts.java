@@ -110,13 +110,13 @@ final class LoopParts {
         resignation = new Resignation(context);
         departure = new Departure(context, events, pendingCalls);
         clients = add(new Clients(context, service));
-        answers = add(new Answers(context, sender, clients));
+        load = add(new LoadLimit(context, service, setup.admission, setup.host, this::appliedIndex));
+        answers = add(new Answers(context, sender, clients, load));
         stages = new StageTimes(context, setup.clocks.monotonic(), setup.latencies());
         clocks = new ClockMonitor(context, setup.listener);
         cluster = add(new ClusterRequests(context, answers, version, clocks, service));
         int maxResult = setup.limits.maxResultLength();
         var machine = new GuardedStateMachine(service, maxResult, counters, pendingCalls.interrupts(), setup.pool);
-        load = add(new LoadLimit(context, service, setup.admission, setup.host, this::appliedIndex));
         queries = addQueries(setup, machine);
         grants = add(new ReadGrants(context));
         probes = new ProbeAnswers(context, queries, answers);

@@ -11,9 +11,11 @@ import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.SenderFixture.Sent;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule 90. The node keeps five requests, and answers one every 2 ms. Calls have a timeout of a second. */
@@ -24,6 +26,10 @@ class ThrottleTest {
     private final ArrayDeque<Sent> admitted = new ArrayDeque<>();
     private int nodeQueue = 5;
     private long ms;
+
+    /** What the node's refusals report, by the time in milliseconds. */
+    private LongUnaryOperator stalledNs = _ -> 0;
+
     private int calls;
     private int refusedAtOnce;
     private int refusedByNode;
@@ -150,8 +156,45 @@ class ThrottleTest {
         assertThat(outcomes).containsExactly("0 not BUSY");
     }
 
+    /** The node serves something once in each period. */
+    @ParameterizedTest
+    @CsvSource({"100, BUSY", "240, BUSY", "400, DEADLINE", "5000, DEADLINE"})
+    void longStallsOfANodeThatRefusesAreAnOutage(int periodMs, Reason reason) {
+        nodeQueue = 0;
+        stalledNs = nowMs -> nowMs % periodMs * MS;
+        queue.call(CallForms.SUBMIT, 0, "c", TIMEOUT_NS);
+        queue.call(CallForms.PLAIN, 1, "c", TIMEOUT_NS);
+        queue.call(CallForms.QUERY, 2, "c", TIMEOUT_NS);
+        pass(1_010);
+
+        assertThat(outcomes).hasSize(3).allMatch(outcome -> outcome.endsWith("not " + reason));
+    }
+
     @Test
-    void thereIsNoOutageWhileCallsOfAnotherKindAreAnswered() {
+    void aStallCountsOnlyForTheCallsThatHaveWaitedForIt() {
+        nodeQueue = 0;
+        stalledNs = nowMs -> nowMs < 800 ? nowMs * MS : 0;
+        queue.call(CallForms.PLAIN, 0, "c", TIMEOUT_NS);
+        pass(500);
+        queue.call(CallForms.PLAIN, 1, "c", TIMEOUT_NS);
+        pass(1_010);
+
+        assertThat(outcomes).containsExactly("0 not DEADLINE", "1 not BUSY");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-9223372036854775808, BUSY", "9223372036854775807, DEADLINE"})
+    void anImpossibleStallFailsNothingElse(long reportedNs, Reason reason) {
+        nodeQueue = 0;
+        stalledNs = _ -> reportedNs;
+        queue.call(CallForms.PLAIN, 0, "c", TIMEOUT_NS);
+        pass(1_010);
+
+        assertThat(outcomes).containsExactly("0 not " + reason);
+    }
+
+    @Test
+    void readsHaveNoOutageWhileCommandsAreAnswered() {
         queue.call(CallForms.QUERY, 0, "c", TIMEOUT_NS);
         queue.call(CallForms.QUERY, 1, "c", TIMEOUT_NS);
         List<Sent> reads = link.send();
@@ -206,7 +249,12 @@ class ThrottleTest {
                     admitted.add(request);
                 } else {
                     refusedByNode++;
-                    link.refuse(request, ReplyStatus.NOT_APPENDED, Reason.BUSY);
+                    link.reply(
+                            request,
+                            ReplyStatus.NOT_APPENDED,
+                            stalledNs.applyAsLong(ms),
+                            Reason.BUSY.code(),
+                            new UnsafeBuffer(new byte[0]));
                 }
             }
             queue.calls.sweep(queue.nowNs, true);

@@ -205,7 +205,7 @@ final class CommandLane extends Lane {
     }
 
     @Override
-    boolean onNotAppended(Request request, Reason reason, long expected, boolean isSlowStart) {
+    boolean onNotAppended(Request request, Reason reason, long detail, boolean isSlowStart) {
         if (reason == Reason.BUSY && request.number() != 0) {
             session.onBusy();
         }
@@ -213,9 +213,9 @@ final class CommandLane extends Lane {
         if (isVoid(request) && !isLasting(reason)) {
             retry(request, false);
         } else if (request.isChained() && reason == Reason.OUT_OF_ORDER) {
-            onOutOfOrder(request, expected);
+            onOutOfOrder(request, detail);
         } else if (request.isChained() && reason == Reason.BUSY) {
-            onBusy(request, isSlowStart);
+            onBusy(request, detail, isSlowStart);
         } else if ((request.isChained() && reason == Reason.TOO_LARGE && request.count() == 1)
                 || (request.isReserved() && reason == Reason.DEADLINE)) {
             // Even in doubt, because retries would hold up all later commands. A lookup has settled such an id.
@@ -225,7 +225,7 @@ final class CommandLane extends Lane {
                 rewind(request, reason == Reason.TOO_LARGE);
             }
             if (reason != Reason.FORGOTTEN || request.number() == 0) {
-                return super.onNotAppended(request, reason, expected, isSlowStart);
+                return super.onNotAppended(request, reason, detail, isSlowStart);
             }
             session.onForgotten(request.number());
             retry(request, false);
@@ -248,8 +248,8 @@ final class CommandLane extends Lane {
         retry(refused, false);
     }
 
-    private void onBusy(Request refused, boolean isSlowStart) {
-        calls.onSignOfLife();
+    private void onBusy(Request refused, long stalledNs, boolean isSlowStart) {
+        calls.onSignOfLife(refused, stalledNs);
         if (precedes(refused, unadmitted)) {
             throttle().onBusy(refused, admittedBefore(refused.number()), isSlowStart);
             rewind(refused, true);

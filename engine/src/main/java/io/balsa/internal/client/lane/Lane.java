@@ -213,13 +213,15 @@ abstract class Lane implements Request.Owner {
     /**
      * The last sending had no effect.
      *
-     * @param expected with {@link Reason#OUT_OF_ORDER}, the number that the leader needs next; else, or if it does not say, 0
+     * @param detail with {@link Reason#OUT_OF_ORDER}, the number that the leader needs next, and with {@link Reason#BUSY}, for how many nanoseconds
+     *     the node has been stalled; else, or if it does not say, 0
+     * @param isSlowStart whether only the slow start holds the request back (Rule 89)
      * @return whether it is sent again, because another node, or the same a little later, may not refuse it
      */
-    boolean onNotAppended(Request request, Reason reason, long expected, boolean isSlowStart) {
+    boolean onNotAppended(Request request, Reason reason, long detail, boolean isSlowStart) {
         if (reason == Reason.BUSY && throttle != null) {
             retry(request, false);
-            calls.onSignOfLife();
+            calls.onSignOfLife(request, detail);
             throttle.onBusy(request, throttle.inFlight(), isSlowStart);
         } else if (request.number() == 0 && request.answered() > 0) {
             calls.unknown(request, Reason.LEADER_LOST);

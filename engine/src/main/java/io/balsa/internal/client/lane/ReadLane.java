@@ -105,9 +105,9 @@ public final class ReadLane extends Lane {
     }
 
     @Override
-    boolean onNotAppended(Request read, Reason reason, long expected, boolean isSlowStart) {
+    boolean onNotAppended(Request read, Reason reason, long detail, boolean isSlowStart) {
         if (read.state != LOCAL) {
-            return super.onNotAppended(read, reason, expected, isSlowStart);
+            return super.onNotAppended(read, reason, detail, isSlowStart);
         }
         if (reason == Reason.DEADLINE) {
             onExpired(read);

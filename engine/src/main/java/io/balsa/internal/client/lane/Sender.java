@@ -328,10 +328,10 @@ public final class Sender {
         }
     }
 
-    /** As {@link #onApplied(long, ResultBlock)}. {@code isSlowStart}: whether only the slow start holds the request back (Rule 89). */
-    public void onNotAppended(long token, Reason reason, boolean isSlowStart) {
+    /** As {@link #onApplied(long, ResultBlock)}. The last two are as in {@link Lane#onNotAppended}. */
+    public void onNotAppended(long token, Reason reason, long detail, boolean isSlowStart) {
         if (calls.find(token) instanceof Request request) {
-            isRefusedHere |= laneOf(request).onNotAppended(request, reason, 0, isSlowStart);
+            isRefusedHere |= laneOf(request).onNotAppended(request, reason, detail, isSlowStart);
             // A busy leader has a batch split. In the same turn it would refuse most parts, and so close the window.
             isRefusedHere |= reason == Reason.TOO_LARGE;
         }

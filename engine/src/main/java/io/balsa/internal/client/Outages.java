@@ -1,0 +1,75 @@
+package io.balsa.internal.client;
+
+import static io.balsa.internal.client.PendingCalls.OUTAGE_NS;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells how much of their time the calls of a process have lost to outages (Rule 90). An outage is a time without a sign of life, or one for which a
+ * node reports a stall. Loop thread.
+ */
+final class Outages {
+    private final OfKind reads;
+    private final OfKind commands;
+
+    /** @param sinceNs when the oldest open call was made */
+    Outages(long sinceNs) {
+        reads = new OfKind(true, sinceNs);
+        commands = new OfKind(false, sinceNs);
+    }
+
+    /**
+     * A node has replied, and last served a call {@code stalledNs} ago. A reply to a read says nothing about commands, because reads need no disk.
+     *
+     * @param first the oldest open request of the process
+     */
+    void onSignOfLife(@Nullable Request first, boolean isToRead, long stalledNs, long nowNs) {
+        reads.onSignOfLife(first, stalledNs, nowNs);
+        if (!isToRead) {
+            commands.onSignOfLife(first, stalledNs, nowNs);
+        }
+    }
+
+    /** Of an open request, with the present outage. */
+    long lostNs(Request request, long nowNs) {
+        return (request.isRead() ? reads : commands).lostNs(request, nowNs);
+    }
+
+    private static final class OfKind {
+        private final boolean isOfReads;
+
+        /** When a node was last known to serve calls, this process's or those of others. */
+        private long heardAtNs;
+
+        /** Whether a node has reported that it has served none since. */
+        private boolean isStalled;
+
+        OfKind(boolean isOfReads, long sinceNs) {
+            this.isOfReads = isOfReads;
+            heardAtNs = sinceNs;
+        }
+
+        void onSignOfLife(@Nullable Request first, long stalledNs, long nowNs) {
+            long atNs = nowNs - Math.max(0, Math.min(stalledNs, nowNs - heardAtNs));
+            long leastNs = isStalled ? 0 : OUTAGE_NS;
+            for (Request open = first; open != null && silentNs(open, atNs) > leastNs; open = open.next) {
+                if (open.isRead() == isOfReads) {
+                    open.outageNs = lostNs(open, atNs);
+                }
+            }
+            heardAtNs = atNs;
+            isStalled = stalledNs > OUTAGE_NS;
+        }
+
+        /** Reported stalls add up. Silences do not, because a distant node or one with slow commands is silent again and again. */
+        long lostNs(Request request, long untilNs) {
+            long silentNs = silentNs(request, untilNs);
+            return isStalled ? request.outageNs + silentNs : Math.max(request.outageNs, silentNs);
+        }
+
+        /** From the last sign of life, or from the call if that is later. */
+        private long silentNs(Request request, long untilNs) {
+            return Math.max(0, Math.min(untilNs - heardAtNs, untilNs - request.calledAtNs()));
+        }
+    }
+}
