@@ -358,7 +358,7 @@
         <field name="lastTerm" id="50" type="int64" sinceVersion="18" description="Of the newest entry that these results reflect, whereas the term of a query is its node's; 0: not known. Absent if the frame would be too long with it"/>
         <group name="reply" id="2" dimensionType="groupSizeEncoding">
             <field name="correlationId" id="3" type="int64"/>
-            <field name="index" id="4" type="int64" description="Log index of the first command that this answers; of a query the index it saw. With the reason OUT_OF_ORDER the number that the leader expects, or 0. With BUSY, from version 19 on, for how many nanoseconds the node has been stalled"/>
+            <field name="index" id="4" type="int64" description="Log index of the first command that this answers; of a query the index it saw. With the reason OUT_OF_ORDER the number that the leader expects, or 0. With BUSY, from version 19 on, for how many nanoseconds the queue of such requests has stood still"/>
             <field name="term" id="5" type="int64"/>
             <field name="status" id="6" type="ReplyStatus"/>
             <field name="reason" id="7" type="uint8" description="Code of io.balsa.api.Reason. When applied: 0, or 1 where these results continue those of an earlier reply"/>

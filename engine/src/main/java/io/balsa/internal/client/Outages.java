@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * node reports a stall. Loop thread.
  */
 final class Outages {
+    private static final int COMMANDS = CallKinds.SUBMIT | CallKinds.RESERVED | CallKinds.PLAIN;
+
     private final OfKind reads;
     private final OfKind commands;
 
@@ -19,13 +21,16 @@ final class Outages {
     }
 
     /**
-     * A node has replied, and last served a call {@code stalledNs} ago. A reply to a read says nothing about commands, because reads need no disk.
+     * A node has replied to a request, and last served one of its kind {@code stalledNs} ago. Only commands need the disks, so other replies end no
+     * outage of commands, and a stall of commands is none of reads.
      *
      * @param first the oldest open request of the process
      */
-    void onSignOfLife(@Nullable Request first, boolean isToRead, long stalledNs, long nowNs) {
-        reads.onSignOfLife(first, stalledNs, nowNs);
-        if (!isToRead) {
+    void onSignOfLife(@Nullable Request first, Request request, long stalledNs, long nowNs) {
+        if (request.isRead() || stalledNs <= OUTAGE_NS) {
+            reads.onSignOfLife(first, stalledNs, nowNs);
+        }
+        if ((request.kind() & COMMANDS) != 0) {
             commands.onSignOfLife(first, stalledNs, nowNs);
         }
     }

@@ -149,7 +149,7 @@ public final class PendingCalls {
 
     /** A node has sent a result for that request, or is busy. Either shows that there was no outage {@code stalledNs} ago. */
     public void onSignOfLife(Request request, long stalledNs) {
-        outages().onSignOfLife(first, request.isRead(), stalledNs, turnNs);
+        outages().onSignOfLife(first, request, stalledNs, turnNs);
     }
 
     /** Whether outages, perhaps with the present one, have taken most of a request's timeout. */

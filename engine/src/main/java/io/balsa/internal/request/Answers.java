@@ -54,19 +54,20 @@ public final class Answers implements LoopPart {
 
     /** Refuses a request that its sender repeats, later or in parts, so that it does not count as a failed call. */
     void putOff(Requester requester, Reason reason) {
-        putOff(requester, reason, false);
+        putOff(requester, reason, load.commitStall, false);
     }
 
-    /** As {@link #putOff(Requester, Reason)}, for a request that was not admitted (Rule 89). */
-    void putOff(Requester requester, QueueLimit.Verdict verdict) {
+    /** As {@link #putOff(Requester, Reason)}, for a request that was not admitted (Rule 89). {@code stall}: of its queue. */
+    void putOff(Requester requester, QueueLimit.Verdict verdict, Standstill stall) {
         putOff(
                 requester,
                 verdict == QueueLimit.Verdict.SPLIT ? Reason.TOO_LARGE : Reason.BUSY,
+                stall,
                 verdict == QueueLimit.Verdict.SLOW_START && !requester.ignoresSlowStart);
     }
 
-    private void putOff(Requester requester, Reason reason, boolean isSlowStart) {
-        long stalledNs = reason == Reason.BUSY ? load.stalledNs() : 0;
+    private void putOff(Requester requester, Reason reason, Standstill stall, boolean isSlowStart) {
+        long stalledNs = reason == Reason.BUSY ? stall.ns() : 0;
         if (requester.kind == Requester.LOCAL) {
             sender.onNotAppended(requester.correlationId, reason, stalledNs, isSlowStart);
         } else {

@@ -26,6 +26,10 @@ public final class LoadLimit implements LoopPart {
     public final WorkCost readCost;
     public final TimerPace timers;
 
+    // Stalled disks or members fill a queue under any load, so a refusal says for how long that has stood still.
+    final Standstill commitStall = new Standstill();
+    final Standstill readStall = new Standstill();
+
     private final LoopContext context;
     private final Raft raft;
     private final Replication replication;
@@ -33,8 +37,6 @@ public final class LoadLimit implements LoopPart {
     private final @Nullable Host host;
     private final long delayNs;
     private final CommitDelay commits;
-    private final Standstill commitStall = new Standstill();
-    private final Standstill readStall = new Standstill();
 
     // Null without senders, because a host has very many loops.
     private @Nullable AdmittedCommands commands;
@@ -44,7 +46,6 @@ public final class LoadLimit implements LoopPart {
     private @Nullable RecentMedian readRounds;
 
     private long busyAtPollNs;
-    private long stalledNs;
     private long refusedCommands;
     private long refusedReads;
 
@@ -100,7 +101,7 @@ public final class LoadLimit implements LoopPart {
         timeStalls(nowNs);
     }
 
-    /** Time in the state machine, or in other groups of a busy host, is load and no stall. */
+    /** Time in the state machine, or in other groups of a busy host, is load and makes no stall. */
     private void timeStalls(long nowNs) {
         boolean mayStall = !isHostBusy();
         boolean awaitsCommit = mayStall && context.isLeader() && raft.commitIndex() < raft.lastIndex();
@@ -108,17 +109,8 @@ public final class LoadLimit implements LoopPart {
                 ? reads.senders.done()
                 : Standstill.NOTHING_WAITS;
         long unusedNs = nowNs - busyAtPollNs;
-        stalledNs = Math.max(
-                commitStall.poll(awaitsCommit ? raft.commitIndex() : Standstill.NOTHING_WAITS, unusedNs),
-                readStall.poll(readsDone, unusedNs));
-    }
-
-    /**
-     * For how long, as of the last turn, entries or reads have waited and none has been committed or answered. A refusal says so, because stalled
-     * disks or members fill the queues under any load.
-     */
-    long stalledNs() {
-        return stalledNs;
+        commitStall.poll(awaitsCommit ? raft.commitIndex() : Standstill.NOTHING_WAITS, unusedNs);
+        readStall.poll(readsDone, unusedNs);
     }
 
     /** Within a slice: the entry or command at that index is next. */

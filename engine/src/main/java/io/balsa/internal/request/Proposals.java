@@ -245,7 +245,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     private boolean admit(int count, int length) {
         QueueLimit.Verdict verdict = load.judgeCommands(from, count, length, answers.channelTo(from));
         if (verdict != QueueLimit.Verdict.ADMITTED) {
-            answers.putOff(from, verdict);
+            answers.putOff(from, verdict, load.commitStall);
         }
         return verdict == QueueLimit.Verdict.ADMITTED;
     }

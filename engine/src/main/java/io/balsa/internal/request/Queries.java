@@ -119,7 +119,7 @@ public final class Queries implements LoopPart {
         }
         if (verdict != Verdict.ADMITTED) {
             load.onReadRefused(verdict);
-            answers.putOff(from, verdict);
+            answers.putOff(from, verdict, load.readStall);
         }
     }
 

@@ -98,16 +98,12 @@ public final class ReplyBatch {
                 .putPayload(id, 0, Long.BYTES);
     }
 
-    void notAppended(long correlationId, Reason reason) {
-        refuse(correlationId, ReplyStatus.NOT_APPENDED, reason);
-    }
-
     void outOfOrder(long correlationId, long expectedNumber) {
         refuse(correlationId, ReplyStatus.NOT_APPENDED, Reason.OUT_OF_ORDER);
         reply.index(expectedNumber);
     }
 
-    /** @param stalledNs as {@link LoadLimit#stalledNs} with {@link Reason#BUSY}; else 0 */
+    /** @param stalledNs with {@link Reason#BUSY}, the {@link Standstill} of the request's queue; else 0 */
     void putOff(long correlationId, Reason reason, long stalledNs, boolean isSlowStart) {
         refuse(correlationId, isSlowStart ? ReplyStatus.SLOW_START : ReplyStatus.NOT_APPENDED, reason);
         reply.index(stalledNs);

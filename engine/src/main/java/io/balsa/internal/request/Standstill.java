@@ -5,17 +5,22 @@ final class Standstill {
     static final long NOTHING_WAITS = -1;
 
     private long position = NOTHING_WAITS;
-    private long sinceNs;
+    private long polledAtNs;
+    private long ns;
 
     /**
      * Once a turn.
      *
      * @param newPosition rises when something leaves the queue; or {@link #NOTHING_WAITS}
-     * @return for how long it has been at that position
      */
-    long poll(long newPosition, long nowNs) {
-        sinceNs = newPosition == position && position != NOTHING_WAITS ? sinceNs : nowNs;
+    void poll(long newPosition, long nowNs) {
+        ns = newPosition == position && position != NOTHING_WAITS ? ns + (nowNs - polledAtNs) : 0;
         position = newPosition;
-        return nowNs - sinceNs;
+        polledAtNs = nowNs;
+    }
+
+    /** As of the last turn. */
+    long ns() {
+        return ns;
     }
 }

@@ -12,6 +12,7 @@ import io.balsa.internal.client.SenderFixture.Sent;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,8 @@ class ThrottleTest {
 
     /** What the node's refusals report, by the time in milliseconds. */
     private LongUnaryOperator stalledNs = _ -> 0;
+
+    private Predicate<Sent> isStalled = _ -> true;
 
     private int calls;
     private int refusedAtOnce;
@@ -183,6 +186,33 @@ class ThrottleTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {CallForms.QUERY, CallForms.CLUSTER})
+    void answersThatNeedNoDiskEndNoOutageOfCommands(int kind) {
+        queue.call(CallForms.PLAIN, 0, "c", TIMEOUT_NS);
+        assertThat(link.send()).as("never answered").hasSize(1);
+        queue.call(CallForms.PLAIN, 1, "c", TIMEOUT_NS);
+        link.refuse(link.send().getLast(), ReplyStatus.NOT_APPENDED, Reason.BUSY);
+        for (int id = 2; id < 13; id++) {
+            queue.call(kind, id, "c", TIMEOUT_NS);
+            pass(100);
+        }
+
+        assertThat(outcomes).contains("1 not DEADLINE").anyMatch(outcome -> outcome.contains("applied"));
+    }
+
+    @Test
+    void aStallOfCommandsIsNoneOfReads() {
+        nodeQueue = 0;
+        queue.call(CallForms.PLAIN, 0, "command", TIMEOUT_NS);
+        queue.call(CallForms.QUERY, 1, "read", TIMEOUT_NS);
+        isStalled = request -> request.payloads().contains("command");
+        stalledNs = nowMs -> nowMs * MS;
+        pass(1_010);
+
+        assertThat(outcomes).containsExactlyInAnyOrder("0 not DEADLINE", "1 not BUSY");
+    }
+
+    @ParameterizedTest
     @CsvSource({"-9223372036854775808, BUSY", "9223372036854775807, DEADLINE"})
     void anImpossibleStallFailsNothingElse(long reportedNs, Reason reason) {
         nodeQueue = 0;
@@ -252,7 +282,7 @@ class ThrottleTest {
                     link.reply(
                             request,
                             ReplyStatus.NOT_APPENDED,
-                            stalledNs.applyAsLong(ms),
+                            isStalled.test(request) ? stalledNs.applyAsLong(ms) : 0,
                             Reason.BUSY.code(),
                             new UnsafeBuffer(new byte[0]));
                 }

@@ -214,7 +214,7 @@ abstract class Lane implements Request.Owner {
      * The last sending had no effect.
      *
      * @param detail with {@link Reason#OUT_OF_ORDER}, the number that the leader needs next, and with {@link Reason#BUSY}, for how many nanoseconds
-     *     the node has been stalled; else, or if it does not say, 0
+     *     its queue at the node has stood still; else, or if it does not say, 0
      * @param isSlowStart whether only the slow start holds the request back (Rule 89)
      * @return whether it is sent again, because another node, or the same a little later, may not refuse it
      */

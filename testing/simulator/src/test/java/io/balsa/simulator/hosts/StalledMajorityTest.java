@@ -64,7 +64,7 @@ class StalledMajorityTest {
     @ValueSource(strings = {"commands", "reads"})
     void aSlowStateMachineIsNoStall(String calls) {
         String plan = "submit-ms=2000; 2s offer-work team=1 at=remote callers=50 calls=" + calls
-                + " costUs=300000 resultBytes=0 perSecond=10 ms=4000";
+                + " costUs=400000 resultBytes=0 perSecond=30 ms=2000";
 
         assertThat(refusals(plan)).contains(Reason.BUSY);
     }
