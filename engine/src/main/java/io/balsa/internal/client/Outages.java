@@ -21,8 +21,8 @@ final class Outages {
     }
 
     /**
-     * A node has replied to a request, and last served one of its kind {@code stalledNs} ago. Only commands need the disks, so other replies end no
-     * outage of commands, and a stall of commands is none of reads.
+     * A node has replied to a request, and last served one of its kind {@code stalledNs} ago. Only commands need the disks. So their stall is
+     * none of reads, and another reply says nothing about them, unless it is so late that it shows a queue which they may share.
      *
      * @param first the oldest open request of the process
      */
@@ -30,7 +30,7 @@ final class Outages {
         if (request.isRead() || stalledNs <= OUTAGE_NS) {
             reads.onSignOfLife(first, stalledNs, nowNs);
         }
-        if ((request.kind() & COMMANDS) != 0) {
+        if ((request.kind() & COMMANDS) != 0 || nowNs - request.calledAtNs() > OUTAGE_NS) {
             commands.onSignOfLife(first, stalledNs, nowNs);
         }
     }

@@ -152,9 +152,12 @@ public final class PendingCalls {
         outages().onSignOfLife(first, request, stalledNs, turnNs);
     }
 
-    /** Whether outages, perhaps with the present one, have taken most of a request's timeout. */
+    /**
+     * Whether outages, perhaps with the present one, have taken a quarter of a request's timeout. The calls that have piled up meanwhile take more of
+     * it, so its lateness shows no overload.
+     */
     public boolean hasOutageMadeLate(Request request) {
-        return outages().lostNs(request, turnNs) > Math.max(request.timeoutNs() / 2, OUTAGE_NS);
+        return outages().lostNs(request, turnNs) > Math.max(request.timeoutNs() / 4, OUTAGE_NS);
     }
 
     private Outages outages() {

@@ -148,15 +148,28 @@ class ThrottleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {CallForms.SUBMIT, CallForms.PLAIN, CallForms.QUERY})
-    void aCallThatIsRefusedForMostOfItsTimeIsBusyDespiteAnOutage(int kind) {
-        nodeQueue = 0;
-        link.room = 0;
-        queue.call(kind, 0, "c", TIMEOUT_NS);
-        pass(400);
-        link.room = Integer.MAX_VALUE;
-        pass(610);
+    void aCallThatIsRefusedForThreeQuartersOfItsTimeIsBusyDespiteAnOutage(int kind) {
+        refuseAfterAnOutage(kind, 400);
 
         assertThat(outcomes).containsExactly("0 not BUSY");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {CallForms.SUBMIT, CallForms.PLAIN, CallForms.QUERY})
+    void theBacklogAfterAPauseOfLessThanHalfOfTheTimeoutIsNoOverload(int kind) {
+        refuseAfterAnOutage(kind, 900);
+
+        assertThat(outcomes).containsExactly("0 not DEADLINE");
+    }
+
+    /** The call has a timeout of two seconds. */
+    private void refuseAfterAnOutage(int kind, int outageMs) {
+        nodeQueue = 0;
+        link.room = 0;
+        queue.call(kind, 0, "c", 2 * TIMEOUT_NS);
+        pass(outageMs);
+        link.room = Integer.MAX_VALUE;
+        pass(2_010 - outageMs);
     }
 
     /** The node serves something once in each period. */
@@ -178,7 +191,7 @@ class ThrottleTest {
         nodeQueue = 0;
         stalledNs = nowMs -> nowMs < 800 ? nowMs * MS : 0;
         queue.call(CallForms.PLAIN, 0, "c", TIMEOUT_NS);
-        pass(500);
+        pass(650);
         queue.call(CallForms.PLAIN, 1, "c", TIMEOUT_NS);
         pass(1_010);
 

@@ -332,7 +332,7 @@ abstract class Lane implements Request.Owner {
     }
 
     private void refuseAsLate(Request request) {
-        // BUSY tells a caller to slow down, which is no remedy if an outage has taken most of its time.
+        // BUSY tells a caller to slow down, which is no remedy if an outage has made it late.
         boolean isOutage = calls.hasOutageMadeLate(request) && !throttle().isOverloadLasting();
         calls.notAppended(request, isOutage ? Reason.DEADLINE : Reason.BUSY);
     }
