@@ -254,7 +254,9 @@ final class Replicator {
         if (term != 0) {
             long candidate = state.log.terms().lastIndexWithTermAtMost(term, rejected - 1);
             boolean sameTerm = state.log.terms().termAt(candidate) == term;
-            next = sameTerm ? candidate + 1 : Math.min(candidate + 1, next);
+            // The terms of purged entries are unknown. Going back to index 1 for that would claim an empty log.
+            long earliest = Math.max(candidate + 1, state.log.firstIndex() - 1);
+            next = sameTerm ? candidate + 1 : Math.min(earliest, next);
         }
         goBack(peer, Math.max(next, peer.matchIndex() + 1));
     }

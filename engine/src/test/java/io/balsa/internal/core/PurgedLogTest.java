@@ -10,6 +10,8 @@ import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A log whose beginning was purged: what a node still knows of it, and peers that need it (§7; rules 4 and 8). */
 class PurgedLogTest {
@@ -150,5 +152,15 @@ class PurgedLogTest {
         node.raft.install(new SnapshotHead(10, 5, 0, 4, configuration, 1));
         node.hears(2, Message.Append.of(6).request(2).after(4, 5));
         assertThat(node.lastReply(2).matchIndex()).isEqualTo(10);
+    }
+
+    /** Rule 53: only a member with an empty log is offered a snapshot without a witness, and no operator is asked. */
+    @ParameterizedTest
+    @CsvSource({"0, 1, true", "0, 2, false", "2, 2, false", "2, 5, false"})
+    void takesNoConflictInAPurgedTermForAnEmptyLog(long conflictTerm, long conflictIndex, boolean isEmpty) {
+        Scripted node = leader();
+        node.hears(2, node.lastAppend(2).conflict(conflictTerm, conflictIndex)).turn();
+        assertThat(node.raft.needsSnapshot(2)).isTrue();
+        assertThat(node.raft.hasEmptyLog(2)).isEqualTo(isEmpty);
     }
 }
