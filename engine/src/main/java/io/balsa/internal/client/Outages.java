@@ -35,6 +35,12 @@ final class Outages {
         }
     }
 
+    /** A result has come for a call that has ended, so the others wait in a queue that moves. */
+    void onLateResult(@Nullable Request first, long nowNs) {
+        reads.onSignOfLife(first, 0, nowNs);
+        commands.onSignOfLife(first, 0, nowNs);
+    }
+
     /** Of an open request, with the present outage. */
     long lostNs(Request request, long nowNs) {
         return (request.isRead() ? reads : commands).lostNs(request, nowNs);

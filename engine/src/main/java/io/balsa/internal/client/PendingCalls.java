@@ -152,6 +152,11 @@ public final class PendingCalls {
         outages().onSignOfLife(first, request, stalledNs, turnNs);
     }
 
+    /** As {@link Outages#onLateResult}. */
+    public void onLateResult() {
+        outages().onLateResult(first, turnNs);
+    }
+
     /**
      * Whether outages, perhaps with the present one, have taken a quarter of a request's timeout. The calls that have piled up meanwhile take more of
      * it, so its lateness shows no overload.

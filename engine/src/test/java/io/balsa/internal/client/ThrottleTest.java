@@ -10,6 +10,7 @@ import io.balsa.codec.ReplyStatus;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.SenderFixture.Sent;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
@@ -211,6 +212,27 @@ class ThrottleTest {
         }
 
         assertThat(outcomes).contains("1 not DEADLINE").anyMatch(outcome -> outcome.contains("applied"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {CallForms.PLAIN, CallForms.QUERY})
+    void resultsThatComeAfterTheirDeadlinesAreNoOutage(int kind) {
+        List<Sent> expired = new ArrayList<>();
+        for (int id = 0; id < 10; id++) {
+            queue.call(kind, id, "c", 50 * MS);
+            expired.addAll(link.send());
+        }
+        queue.call(kind, 10, "never answered", 2 * TIMEOUT_NS);
+        link.send();
+        queue.call(kind, 11, "c", TIMEOUT_NS);
+        link.refuse(link.send().getLast(), ReplyStatus.NOT_APPENDED, Reason.BUSY);
+        link.room = 0;
+        for (Sent request : expired) {
+            pass(101);
+            link.applied(request, ms, false, request.payloads());
+        }
+
+        assertThat(outcomes).contains("11 not BUSY").noneMatch(outcome -> outcome.contains("applied"));
     }
 
     @Test

@@ -246,9 +246,10 @@ public final class DisputeOperator {
     /** A member with a mistyped address gets no entries, so it cannot reach the state of a node that is ahead. */
     private boolean mayBeWitness(Member member, Node of) {
         long leastIndex = member.address().startsWith(SimTransport.NOWHERE) ? of.appliedIndex() : of.firstIndex() - 1;
+        boolean mayLackWitnessed = mayHaveDroppedWitnessed(of) || of.damagedSnapshotCount() > 0;
         return simulation.nodes().stream()
                 .filter(node -> node.id() == member.id() && !node.equals(of))
-                .filter(node -> !(mayHaveDroppedWitnessed(of) && isCutOff.test(node, of)))
+                .filter(node -> !(mayLackWitnessed && isCutOff.test(node, of)))
                 .anyMatch(node -> !node.isUp()
                         ? isAwaited(node, of)
                         : (hasOnlyOwnFaults(node)

@@ -258,6 +258,9 @@ public final class Sender {
                         && request.owner instanceof Lane lane
                         && lane.isOwed(request, Long.MAX_VALUE)
                         && onReply(request, reply, replies, listener);
+                if (!isUsed && (isApplied || reply.statusRaw() == ReplyStatus.RESULTS.value())) {
+                    calls.onLateResult();
+                }
             }
             ignoredReplies += isUsed ? 0 : 1;
             reply.skipPayload();

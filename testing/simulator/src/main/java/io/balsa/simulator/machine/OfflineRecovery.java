@@ -126,6 +126,7 @@ public final class OfflineRecovery {
     }
 
     private RecordJournal open(SimStore store) {
+        store.onOpenedOffline();
         return new RecordJournal(store, identity, config, new OfflineRestore.AtOnce(store), () -> hardware.snapshots);
     }
 }

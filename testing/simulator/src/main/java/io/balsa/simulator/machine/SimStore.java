@@ -51,6 +51,7 @@ public final class SimStore implements RecordStore {
     private int lostMarks;
     private boolean isDamaged;
     private boolean isMetadataChanged;
+    private boolean isVoteCopyStale;
     private @Nullable StoredSegment current;
     private int claimed;
     private long newBytes;
@@ -207,7 +208,12 @@ public final class SimStore implements RecordStore {
 
     /** Whether the metadata files, including the copy of the vote, are all there as the node wrote them. */
     public boolean hasIntactMetadata() {
-        return !isMetadataChanged && voteCopy.length > 0;
+        return !isMetadataChanged && voteCopy.length > 0 && !isVoteCopyStale;
+    }
+
+    /** An offline command keeps no copy of the vote, so the one that is there counts for nothing until a node writes it again. */
+    void onOpenedOffline() {
+        isVoteCopyStale = true;
     }
 
     /** The same disk, healthy from now on, for somebody to try something, or to put it somewhere else. */
@@ -444,6 +450,7 @@ public final class SimStore implements RecordStore {
     @Override
     public void voteCopy(byte[] content, boolean force) {
         voteCopy = content.clone();
+        isVoteCopyStale = false;
         storedVoteCopy = force ? voteCopy : storedVoteCopy;
     }
 
