@@ -157,12 +157,9 @@ public final class PendingCalls {
         outages().onLateResult(first, turnNs);
     }
 
-    /**
-     * Whether outages, perhaps with the present one, have taken a quarter of a request's timeout. The calls that have piled up meanwhile take more of
-     * it, so its lateness shows no overload.
-     */
-    public boolean hasOutageMadeLate(Request request) {
-        return outages().lostNs(request, turnNs) > Math.max(request.timeoutNs() / 4, OUTAGE_NS);
+    /** How much of a request's time has gone to outages, perhaps with the present one. */
+    public long outageNs(Request request) {
+        return outages().lostNs(request, turnNs);
     }
 
     private Outages outages() {

@@ -333,7 +333,7 @@ abstract class Lane implements Request.Owner {
 
     private void refuseAsLate(Request request) {
         // BUSY tells a caller to slow down, which is no remedy if an outage has made it late.
-        boolean isOutage = calls.hasOutageMadeLate(request) && !throttle().isOverloadLasting();
+        boolean isOutage = throttle().blamesOutage(request, calls.outageNs(request));
         calls.notAppended(request, isOutage ? Reason.DEADLINE : Reason.BUSY);
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.internal.client.lane;
 
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.eventloop.QueueDelay;
 import org.agrona.concurrent.NanoClock;
@@ -192,8 +193,13 @@ final class Throttle {
         return backlog.exists() || hasWindow();
     }
 
-    boolean isOverloadLasting() {
-        return backlog.isLasting();
+    /**
+     * Whether a request is late because outages have taken so much of its time. A quarter is enough, because the calls that have piled up meanwhile take
+     * more of it. But a caller with a queue of its own can cause such a silence on a narrow link, so there it takes a half.
+     */
+    boolean blamesOutage(Request request, long outageNs) {
+        long leastNs = request.timeoutNs() / (backlog.hasBeenServed() ? 2 : 4);
+        return outageNs > Math.max(leastNs, PendingCalls.OUTAGE_NS) && !backlog.isLasting();
     }
 
     /** Whether a quarter of a request's timeout has passed while calls of its kind waited here for the results of others. */
