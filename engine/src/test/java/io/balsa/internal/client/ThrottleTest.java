@@ -163,6 +163,22 @@ class ThrottleTest {
         assertThat(outcomes).containsExactly("0 not DEADLINE");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {CallForms.SUBMIT, CallForms.PLAIN, CallForms.QUERY})
+    void behindTheCallersOwnQueueSuchASilenceIsNoOutage(int kind) {
+        offer(kind, 50);
+        link.room = 0;
+        pass(400);
+        link.room = Integer.MAX_VALUE;
+        nodeQueue = 0;
+        pass(610);
+
+        assertThat(outcomes)
+                .hasSize(50)
+                .anyMatch(outcome -> outcome.endsWith("not BUSY"))
+                .noneMatch(outcome -> outcome.endsWith("DEADLINE"));
+    }
+
     /** The call has a timeout of two seconds. */
     private void refuseAfterAnOutage(int kind, int outageMs) {
         nodeQueue = 0;
