@@ -70,7 +70,7 @@ public enum Reason {
      * another. It, or another query at that time, may take longer than the election timeout, or fill the heap. The logs of those nodes say so.
      */
     NODES_STALLED(28),
-    /** The client found only nodes of a release before 0.9.0. Its log names both wire versions. */
+    /** The client found only nodes of a release before 0.10.0. Its log names both wire versions. */
     NODE_TOO_OLD(29);
 
     private static final Reason[] BY_CODE = new Reason[values().length + 1];

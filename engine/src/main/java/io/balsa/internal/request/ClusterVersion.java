@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * of those versions. Loop thread.
  */
 public final class ClusterVersion {
-    /** The version of 0.9.0. No process of an earlier version takes part, so raising a log to it needs no member's consent. */
-    public static final int MIGRATED = 18;
+    /** The version of 0.10.0. No process of an earlier version takes part, so raising a log to it needs no member's consent. */
+    public static final int MIGRATED = 19;
 
     private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
     private static final int OWN = MessageHeaderEncoder.SCHEMA_VERSION;

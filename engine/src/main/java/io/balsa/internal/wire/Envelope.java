@@ -15,8 +15,8 @@ public final class Envelope {
     /** Bytes before the body of a frame. */
     public static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
 
-    /** The lowest wire version of a member, host or client that this release talks to: that of 0.9.0. */
-    public static final int OLDEST_VERSION = 18;
+    /** The lowest wire version of a member, host or client that this release talks to: that of 0.10.0. */
+    public static final int OLDEST_VERSION = 19;
 
     /**
      * Who has more to send than this many bytes makes another frame. It is what one long datagram carries: it spreads the

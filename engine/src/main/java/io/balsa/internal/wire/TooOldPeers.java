@@ -28,6 +28,6 @@ public final class TooOldPeers {
     public static String refusal(String self, String peer, int version) {
         return self + " refuses " + peer + ": it has wire version " + version + ", and this release has "
                 + MessageHeaderEncoder.SCHEMA_VERSION + " and needs at least " + Envelope.OLDEST_VERSION
-                + ". Upgrade it to Balsa 0.9.0 or later (see docs/upgrading.md)";
+                + ". Upgrade it to Balsa 0.10.0 or later (see docs/upgrading.md)";
     }
 }

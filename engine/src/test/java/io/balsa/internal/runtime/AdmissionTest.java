@@ -191,7 +191,7 @@ class AdmissionTest {
                 assertThat(admit()).isNegative();
             }
             assertThat(log.containing("refuses node 3:")).isEmpty();
-            assertThat(log.containing("it has wire version 17")).hasSize(63);
+            assertThat(log.containing("it has wire version 18")).hasSize(63);
         }
     }
 

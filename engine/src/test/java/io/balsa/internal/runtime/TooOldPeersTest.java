@@ -12,10 +12,10 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Members and clients before wire version 18 are refused. */
+/** Members and clients before wire version 19 are refused. */
 class TooOldPeersTest {
-    private static final String VERSIONS = ": it has wire version 17, and this release has "
-            + MessageHeaderEncoder.SCHEMA_VERSION + " and needs at least 18. Upgrade it to Balsa 0.9.0 or later";
+    private static final String VERSIONS = ": it has wire version 18, and this release has "
+            + MessageHeaderEncoder.SCHEMA_VERSION + " and needs at least 19. Upgrade it to Balsa 0.10.0 or later";
 
     private final SessionCluster cluster = new SessionCluster();
     private final TurnedCluster nodes = cluster.nodes;
@@ -31,7 +31,7 @@ class TooOldPeersTest {
         nodes.kill(Objects.requireNonNull(nodes.nodes.get(3)));
         Node leader = nodes.leader();
         try (CapturedLog log = new CapturedLog("io.balsa.node")) {
-            nodes.aroundTransports = EarlierRelease.speaking(17);
+            nodes.aroundTransports = EarlierRelease.speaking(18);
             nodes.start(3);
             cluster.pass(2_000);
             String refusal = "node " + leader.id + " refuses node 3" + VERSIONS;
@@ -52,17 +52,17 @@ class TooOldPeersTest {
     void aClientIsNotServed() {
         nodes.leader();
         try (CapturedLog log = new CapturedLog("io.balsa.node")) {
-            cluster.clientVersion = 17;
+            cluster.clientVersion = 18;
             assertThat(cluster.client().submit(Adder.add(1))).isEqualTo(new Outcome.NotAppended(Reason.NO_LEADER));
             assertThat(log.containing("node 1 refuses a client" + VERSIONS)).hasSize(1);
         }
-        cluster.clientVersion = 18;
+        cluster.clientVersion = 19;
         assertThat(cluster.client().submit(Adder.add(2)).asLong()).isEqualTo(2);
     }
 
     @Test
     void aClientThatFindsOnlySuchNodesSaysSoUntilTheyAreUpgraded() {
-        nodes.aroundTransports = EarlierRelease.answering(17);
+        nodes.aroundTransports = EarlierRelease.answering(18);
         cluster.restartAll();
         SessionCluster.Remote client = cluster.client();
         try (CapturedLog log = new CapturedLog("io.balsa.client")) {
@@ -81,7 +81,7 @@ class TooOldPeersTest {
     void aClientGoesOnToTheOtherMembers() {
         nodes.leader();
         cluster.pass(100);
-        restartThird(EarlierRelease.answering(17));
+        restartThird(EarlierRelease.answering(18));
         assertThat(cluster.client(3).submit(Adder.add(1)).asLong()).isEqualTo(1);
     }
 }

@@ -166,7 +166,7 @@ final class ErrorText {
             case CERTIFICATE_EXPIRED, UNKNOWN_AUTHORITY, WRONG_ID, PLAIN_TEXT_REFUSED ->
                 "TLS refused the link to the node";
             case OTHER_CLUSTER -> "the node reached belongs to another cluster";
-            case NODE_TOO_OLD -> "the node reached runs a release before 0.9.0";
+            case NODE_TOO_OLD -> "the node reached runs a release before 0.10.0";
             case NOT_LEADER -> "the command could not be passed on to the leader";
             case DEADLINE -> "there was no answer within balsa.limits.submit-timeout";
             case SUPERSEDED -> "the leader changed and another command took its place";

@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Hosts and their clients before wire version 18 are refused. */
+/** Hosts and their clients before wire version 19 are refused. */
 class TooOldHostsTest {
-    private static final String VERSION = ": it has wire version 17, and this release has ";
+    private static final String VERSION = ": it has wire version 18, and this release has ";
 
     private final TurnedHosts hosts = new TurnedHosts(3, "");
 
@@ -50,7 +50,7 @@ class TooOldHostsTest {
     void aHostIsLoggedOnceForAllItsGroups() {
         hosts.create(5);
         hosts.kill(3);
-        hosts.aroundTransports = EarlierRelease.speaking(17);
+        hosts.aroundTransports = EarlierRelease.speaking(18);
         try (CapturedLog log = new CapturedLog("io.balsa.node")) {
             hosts.start(3);
             hosts.pass(3_000);
@@ -63,14 +63,14 @@ class TooOldHostsTest {
     @Test
     void aClientIsNotServed() {
         try (CapturedLog log = new CapturedLog("io.balsa.node")) {
-            assertThat(query(client(17))).isEqualTo(new Outcome.NotAppended(Reason.NO_LEADER));
+            assertThat(query(client(18))).isEqualTo(new Outcome.NotAppended(Reason.NO_LEADER));
             assertThat(log.containing("host 1 refuses a client" + VERSION)).hasSize(1);
         }
     }
 
     @Test
     void aClientThatFindsOnlySuchHostsSaysSo() {
-        hosts.aroundTransports = EarlierRelease.answering(17);
+        hosts.aroundTransports = EarlierRelease.answering(18);
         IntStream.rangeClosed(1, 3).forEach(hosts::kill);
         IntStream.rangeClosed(1, 3).forEach(hosts::start);
         ClientShard client = client(18);

@@ -17,7 +17,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 /**
  * Rule 80: a leader raises the cluster's version only without a hold, and after it has heard every member run the new release for the wait. A replica
  * has that version exactly if it has applied the entry, and from then on it counts no older member. In a log below
- * version 18, a leader of this release writes nothing between its opening entry and the one that migrates the log. It judges from what the operator did, from the
+ * version 19, a leader of this release writes nothing between its opening entry and the one that migrates the log. It judges from what the operator did, from the
  * frames that nodes took, and from the entries that leaders wrote.
  */
 final class VersionAgreed extends Checker {

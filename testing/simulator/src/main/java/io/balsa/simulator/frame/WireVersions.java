@@ -11,7 +11,7 @@ public final class WireVersions {
     public static final int CURRENT = MessageHeaderEncoder.SCHEMA_VERSION;
 
     /** What a leader of this release raises an older log to. */
-    public static final int MIGRATED = 18;
+    public static final int MIGRATED = 19;
 
     private WireVersions() {}
 
