@@ -114,7 +114,7 @@
             <validValue name="UNKNOWN">3</validValue>
             <validValue name="RESULTS" sinceVersion="6" description="APPLIED for consecutive commands of a batch: the payload is an int32 length and the bytes of each result">4</validValue>
             <validValue name="RUNNING" sinceVersion="19" description="No outcome yet: the read whose correlation id is the payload takes much time or memory. The reply's own id is -1, which no request has, so earlier releases ignore it">5</validValue>
-            <validValue name="SLOW_START" sinceVersion="19" description="NOT_APPENDED with the reason BUSY, where the node has room but does not know yet what so many calls of this sender cost. Only in answer to a request of version 19 or later">6</validValue>
+            <validValue name="SLOW_START" sinceVersion="19" description="NOT_APPENDED with the reason BUSY, where the node has room but does not know yet what so many calls of this sender cost">6</validValue>
         </enum>
         <enum name="RecordType" encodingType="uint8">
             <validValue name="SEGMENT" description="First of every segment: what all segments before it add up to">1</validValue>
@@ -281,7 +281,7 @@
         <field name="configurationIndex" id="6" type="int64" description="Of the entry that put the configuration in force"/>
         <field name="length" id="7" type="int64" description="Of the whole snapshot, in bytes"/>
         <field name="history" id="40" type="int64" sinceVersion="5"/>
-        <field name="decisionId" id="24" type="int64" sinceVersion="14" description="Of the operator's decision that the snapshot follows; 0 for none. Before version 19, the block then ends before this field"/>
+        <field name="decisionId" id="24" type="int64" sinceVersion="14" description="Of the operator's decision that the snapshot follows; 0 for none"/>
         <field name="chosenMember" id="25" type="int32" sinceVersion="14" description="The member that this decision names"/>
         <field name="witness" id="26" type="SnapshotWitness" sinceVersion="19"/>
         <data name="configuration" id="8" type="varDataEncoding" description="Template `configuration`"/>

@@ -712,7 +712,7 @@ public final class DivergenceMonitor implements LoopPart {
      * Whether a snapshot may be fetched now. Not during a dispute, unless a majority agrees without this replica, and not in place of its own state
      * while a witness may yet come. Not before the state is kept as evidence, which this call may begin, and not while earlier snapshots are set aside.
      *
-     * @param witness as in the offer; {@code NULL_VAL} from a release before 0.10.0
+     * @param witness as in the offer
      */
     public boolean acceptsSnapshot(SnapshotWitness witness) {
         if (dispute != null && keepsState()) {

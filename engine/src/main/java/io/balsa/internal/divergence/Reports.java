@@ -148,8 +148,7 @@ final class Reports {
     }
 
     private static boolean isWhole(CheckReportDecoder received) {
-        return received.actingVersion() >= CheckReportDecoder.witnessedIndexSinceVersion()
-                && received.encodedLength() > CheckReportDecoder.witnessedIndexEncodingOffset();
+        return received.encodedLength() > CheckReportDecoder.witnessedIndexEncodingOffset();
     }
 
     void releaseBuffers() {

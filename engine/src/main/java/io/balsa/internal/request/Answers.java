@@ -63,7 +63,7 @@ public final class Answers implements LoopPart {
                 requester,
                 verdict == QueueLimit.Verdict.SPLIT ? Reason.TOO_LARGE : Reason.BUSY,
                 stall,
-                verdict == QueueLimit.Verdict.SLOW_START && !requester.ignoresSlowStart);
+                verdict == QueueLimit.Verdict.SLOW_START);
     }
 
     private void putOff(Requester requester, Reason reason, Standstill stall, boolean isSlowStart) {

@@ -16,7 +16,6 @@ import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest;
-import io.balsa.internal.wire.Features;
 import io.balsa.node.Counter;
 import io.balsa.node.DropReason;
 import io.balsa.spi.Checksum;
@@ -134,7 +133,6 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             request.next();
             from.set(kind, source, request.correlationId());
             from.roundTripNs = roundTripNs;
-            from.ignoresSlowStart = frame.actingVersion() < Features.SLOW_START;
             from.timeoutNs = TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
             int offset = frame.limit() + RequestDecoder.payloadHeaderLength();
             onRemote(request, seen, frame.buffer(), offset, request.payloadLength());

@@ -98,8 +98,6 @@ final class QueueLimit {
         long fewCalls = isNear ? Math.ceilDiv(delayNs, FIRST_DIVISOR * TRUSTED_CALL_NS) : 1;
         boolean isNew = sender.window() < fewCalls;
         long most = isNew ? Math.ceilDiv(trusted, FIRST_DIVISOR) : sender.window() + trusted;
-        // Such a sender raises its own window only slowly after a refusal, so it begins with what all senders get.
-        most = from.ignoresSlowStart ? Math.max(most, allTrusted) : most;
         long resultBytes = sender.resultBytes() > REFUSAL_BYTES ? sender.resultBytes() : 0;
         if (count > 1 && (count > most || count * resultBytes > replyBytes)) {
             return Verdict.SPLIT;
@@ -111,7 +109,7 @@ final class QueueLimit {
             return Verdict.BUSY;
         }
         long onTrust = Math.clamp(calls - sender.window(), 0, count);
-        long mostOnTrust = sender.window() == 0 && !from.ignoresSlowStart ? trusted : allTrusted;
+        long mostOnTrust = sender.window() == 0 ? trusted : allTrusted;
         return calls > most || (onTrust > 0 && senders.onTrust() + onTrust > mostOnTrust)
                 ? Verdict.SLOW_START
                 : Verdict.ADMITTED;

@@ -2,7 +2,6 @@ package io.balsa.internal.request;
 
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.ClientHelloDecoder;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.Plausible;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +31,7 @@ final class RemoteSubscriber extends Subscriber {
     }
 
     void onHello(ClientHelloDecoder hello) {
-        boolean hasRound = hello.actingVersion() >= Features.REPEATED_MESSAGES
-                && hello.encodedLength() >= ClientHelloDecoder.BLOCK_LENGTH;
-        long asked = hasRound ? hello.round() : 0;
+        long asked = hello.round();
         heard = Plausible.isCount(hello.heard()) ? Math.max(heard, hello.heard()) : heard;
         sent = asked > round ? heard : Math.max(sent, heard);
         round = Math.max(round, asked);

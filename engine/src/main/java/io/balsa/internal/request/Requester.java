@@ -19,16 +19,12 @@ public final class Requester {
     long roundTripNs;
     long timeoutNs;
 
-    /** Of a remote request while it is admitted: its sender cannot be told of a slow start, and takes each refusal for an overload. */
-    boolean ignoresSlowStart;
-
     Requester set(int kind, long source, long correlationId) {
         this.kind = kind;
         this.source = source;
         this.correlationId = correlationId;
         roundTripNs = 0;
         timeoutNs = 0;
-        ignoresSlowStart = false;
         return this;
     }
 

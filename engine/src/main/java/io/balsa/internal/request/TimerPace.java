@@ -7,7 +7,6 @@ import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.statemachine.LostTimers;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.TimeStamps;
 import java.lang.System.Logger.Level;
@@ -271,8 +270,7 @@ public final class TimerPace implements LongSupplier {
                 return nowMs;
             }
             int together = service.timersDueBy(firstMs);
-            isPartDue = service.hasTimersLeft()
-                    || (together > window && service.clusterVersion() >= Features.DIVIDED_DEADLINES);
+            isPartDue = service.hasTimersLeft() || together > window;
             return isPartDue ? standingMs : service.timerMsAfter(Math.max(window, together)) - 1;
         }
 

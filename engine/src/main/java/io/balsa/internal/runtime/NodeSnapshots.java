@@ -537,7 +537,7 @@ final class NodeSnapshots
 
     /**
      * The state machine or a rebuild waits at a hole that no member's log fills. Asks for a snapshot that reaches this index, unless the state is in
-     * question: members before release 0.8.0 take the request to mean that it is gone (Rule 53).
+     * question: a dispute keeps it, and a fenced replica asks only once it has given it up (Rule 53).
      *
      * @return whether one is being fetched
      */
@@ -614,12 +614,8 @@ final class NodeSnapshots
         }
     }
 
-    /** Before the offer's configuration is read. A value of a later release promises nothing. */
+    /** A value of a later release promises nothing. */
     private static SnapshotWitness witnessOf(SnapshotOfferDecoder offer) {
-        if (offer.actingVersion() < SnapshotOfferDecoder.witnessSinceVersion()
-                || offer.encodedLength() <= SnapshotOfferDecoder.witnessEncodingOffset()) {
-            return SnapshotWitness.NULL_VAL;
-        }
         return offer.witnessRaw() > SnapshotWitness.IMPOSSIBLE.value() ? SnapshotWitness.AWAITED : offer.witness();
     }
 

@@ -5,17 +5,15 @@ import io.balsa.codec.SnapshotOfferDecoder;
 
 /**
  * An operator's decision that the state of one member is right (Rule 70). Most clusters never have one, and a sleeping group reports after
- * every command, so messages leave its fields out until there is one.
+ * every command, so reports leave its fields out until there is one.
  *
  * @param id higher for a later decision
  */
 public record Decision(long id, int member) {
     public static final Decision NONE = new Decision(0, 0);
 
-    /** Before the offer's configuration is read. */
     public static Decision of(SnapshotOfferDecoder offer) {
-        boolean isPresent = offer.encodedLength() >= SnapshotOfferDecoder.witnessEncodingOffset();
-        return isPresent ? new Decision(offer.decisionId(), offer.chosenMember()) : NONE;
+        return new Decision(offer.decisionId(), offer.chosenMember());
     }
 
     /** Returns {@code expected} if it is equal, so that repeated reports allocate nothing. */

@@ -222,7 +222,7 @@ public final class ReceivedFrame {
             case ReadIndexReplyDecoder.TEMPLATE_ID -> ReadIndexReplyDecoder.BLOCK_LENGTH;
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.roundTripUsEncodingOffset();
             case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.lastTermEncodingOffset();
-            case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.decisionIdEncodingOffset();
+            case SnapshotOfferDecoder.TEMPLATE_ID -> SnapshotOfferDecoder.BLOCK_LENGTH;
             case SnapshotRequestDecoder.TEMPLATE_ID -> SnapshotRequestDecoder.BLOCK_LENGTH;
             case SnapshotChunkDecoder.TEMPLATE_ID -> SnapshotChunkDecoder.BLOCK_LENGTH;
             case SnapshotWantedDecoder.TEMPLATE_ID -> SnapshotWantedDecoder.hasStateEncodingOffset();
@@ -251,7 +251,7 @@ public final class ReceivedFrame {
     private static int ofClient(int templateId) {
         return switch (templateId) {
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.roundTripUsEncodingOffset();
-            case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.roundEncodingOffset();
+            case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.BLOCK_LENGTH;
             case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
             case TakeSnapshotDecoder.TEMPLATE_ID -> TakeSnapshotDecoder.BLOCK_LENGTH;
@@ -274,12 +274,13 @@ public final class ReceivedFrame {
     }
 
     /** Whether what follows the fixed block, which ends at {@code offset}, fits before {@code end}. */
-    private boolean fits(int templateId, DirectBuffer frame, int offset, int end) {
+    private static boolean fits(int templateId, DirectBuffer frame, int offset, int end) {
         return switch (templateId) {
             case AppendEntriesDecoder.TEMPLATE_ID,
                     SnapshotOfferDecoder.TEMPLATE_ID,
                     SnapshotChunkDecoder.TEMPLATE_ID,
                     BackfillReplyDecoder.TEMPLATE_ID,
+                    FeedRequestDecoder.TEMPLATE_ID,
                     FeedPageDecoder.TEMPLATE_ID,
                     CheckReportDecoder.TEMPLATE_ID,
                     CodeReportDecoder.TEMPLATE_ID,
@@ -289,7 +290,6 @@ public final class ReceivedFrame {
                 int frames = afterData(frame, offset, end);
                 yield frames >= 0 && afterData(frame, frames, end) >= 0;
             }
-            case FeedRequestDecoder.TEMPLATE_ID -> version() < Features.TOPICS || afterData(frame, offset, end) >= 0;
             case RequestsDecoder.TEMPLATE_ID -> groupFits(RequestDecoder.sbeBlockLength(), frame, offset, end);
             case RepliesDecoder.TEMPLATE_ID -> groupFits(ReplyDecoder.sbeBlockLength(), frame, offset, end);
             case WelcomeDecoder.TEMPLATE_ID -> {

@@ -16,11 +16,9 @@ import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Claim;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import io.balsa.testing.CertifiedClient;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +38,6 @@ class CursorRightsTest {
     @BeforeEach
     void keepSnapshots() {
         nodes.keepSnapshots(TestConfigs.snapshots(4096));
-        nodes.raft = TestConfigs.withUpgradeWait(Duration.ofMillis(100));
         restartAll();
     }
 
@@ -160,13 +157,12 @@ class CursorRightsTest {
 
     @Test
     void itBeginsWithTheClustersVersionWhenTheRunningReaderCommits() {
-        nodes.aroundTransports = EarlierRelease.speaking(WITHOUT_NAMES);
         nodes.beginAnewWith(WITHOUT_NAMES);
         assertThat(List.of(open(audit), delete(backup), open(backup), commit(audit)))
                 .containsOnly(Verdict.DONE);
         assertThat(nodes.leader().loop.service().clusterVersion()).isEqualTo(WITHOUT_NAMES);
 
-        nodes.aroundTransports = UnaryOperator.identity();
+        nodes.installThisRelease();
         restartAll();
         cluster.until("the version", () -> nodes.leader().loop.service().clusterVersion() > WITHOUT_NAMES);
 

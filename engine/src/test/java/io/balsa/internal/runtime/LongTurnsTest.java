@@ -3,9 +3,11 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
+import io.balsa.codec.EntryType;
 import io.balsa.internal.client.CallForms;
+import io.balsa.internal.core.Raft;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import io.balsa.node.Counter;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -107,7 +109,6 @@ class LongTurnsTest {
 
     @Test
     void slowTimersBehindFreeOnesDoNotHoldUpTheLeadersHeartbeats() {
-        keepTimersInOneEntry();
         long sum = setTimers(128);
         Node leader = cluster.leader();
         makeSlowLater(leader);
@@ -210,18 +211,17 @@ class LongTurnsTest {
         return count * (count + 1L) / 2;
     }
 
-    /** Before the first entry. {@link TimerPaceTest} has leaders that divide them. */
-    private void keepTimersInOneEntry() {
-        cluster.beginLogWith(Features.DIVIDED_DEADLINES - 1);
-    }
-
+    /** One entry fires them all, as after cheap timers or in an old log. {@link TimerPaceTest} has leaders that divide them. */
     private void passTime() {
+        Node leader = cluster.leader();
+        Raft raft = leader.loop.raft();
         cluster.clock.jump(TimeUnit.SECONDS.toMillis(20));
+        raft.origin(0, 0, leader.loop.service().nextTimerMs());
+        assertThat(raft.append(EntryType.NO_OP, BufferPool.emptyBuffer(), 0, 0)).isPositive();
     }
 
     @Test
     void timersThatAreDueTogetherDoNotHoldUpTheLeadersHeartbeats() {
-        keepTimersInOneEntry();
         long sum = setTimers(60);
         Node leader = cluster.leader();
         long term = leader.loop.raft().term();
@@ -243,7 +243,6 @@ class LongTurnsTest {
     /** Replicas are equal where an entry ends. A reader that goes on to another node must not see less there than before. */
     @Test
     void nobodySeesTheStateWhileOnlySomeTimersOfAnEntryHaveFired() {
-        keepTimersInOneEntry();
         cluster.keepSnapshots(TestConfigs.snapshots(1 << 30));
         for (Node node : List.copyOf(cluster.nodes.values())) {
             cluster.kill(node);
@@ -273,7 +272,6 @@ class LongTurnsTest {
     /** It came while only some timers of an entry had fired, and there is no leader whom it could ask. */
     @Test
     void aReadThatNeedsNoLeaderIsAnsweredOnceAllTimersHaveFired() {
-        keepTimersInOneEntry();
         long sum = setTimers(60);
         Node follower = cluster.follower();
         follower.adder.labour = () -> cluster.clock.advanceNs(LABOUR_NS * 2);

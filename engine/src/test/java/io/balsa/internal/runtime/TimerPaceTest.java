@@ -6,7 +6,6 @@ import io.balsa.CapturedLog;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import io.balsa.internal.runtime.TurnedCluster.Node;
-import io.balsa.internal.wire.Features;
 import io.balsa.metrics.Metric;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -202,17 +201,6 @@ class TimerPaceTest {
                 .startsWith(before.toArray(Long[]::new))
                 .doesNotHaveDuplicates()
                 .hasSize(202);
-    }
-
-    @Test
-    void theyAreNotDividedWhileAMemberMayBeOfAnEarlierRelease() {
-        cluster.beginLogWith(Features.DIVIDED_DEADLINES - 1);
-        Node node = cluster.leader();
-        scheduleTogether(node, 100);
-        setCost(node, 10_000, 0);
-        cluster.until("the first timer", () -> node.adder.sum() > 0);
-
-        assertThat(cluster.outcome(node.add(0)).asLong()).isEqualTo(5_050);
     }
 
     /** The slow start divides them too. */

@@ -10,6 +10,7 @@ import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
 import io.balsa.internal.divergence.ResolveReply.Step;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -437,7 +438,7 @@ class WitnessedStateTest extends DisputeFixture {
     @ParameterizedTest
     @EnumSource
     void aLaggingMemberOfAHealthyClusterCatchesUpBySnapshot(Cluster kind) {
-        cluster.beginLogWith(18);
+        cluster.beginLogWith(Envelope.OLDEST_VERSION);
         Node paused = leaveThirdBehind(kind != Cluster.NO_STATE_HASH);
         switch (kind) {
             case ONE_DOWN -> cluster.kill(node(2));
@@ -452,7 +453,7 @@ class WitnessedStateTest extends DisputeFixture {
                 cluster.turns(2_000);
             }
             case EARLIER_RELEASE -> {
-                cluster.aroundTransports = EarlierRelease.speaking(18);
+                cluster.aroundTransports = EarlierRelease.speaking(Envelope.OLDEST_VERSION);
                 restart(2);
             }
             default -> {}

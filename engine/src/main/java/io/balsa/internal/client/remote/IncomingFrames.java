@@ -17,7 +17,6 @@ import io.balsa.internal.client.lane.Sender;
 import io.balsa.internal.client.session.OwnSession;
 import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.wire.Envelope;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.ReceivedFrame;
 import io.balsa.internal.wire.ReceivedFrame.Speaker;
 import io.balsa.spi.ClientTransport;
@@ -240,12 +239,9 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
         connection.history.onFrame(isShort ? 0 : messages.lastTerm());
         long of = messages.session();
         long newest = messages.newest();
-        boolean canRepeat = received.version() >= Features.REPEATED_MESSAGES;
         // A frame without the later fields has one message.
         boolean isFull = received.blockLength() >= MessagesDecoder.BLOCK_LENGTH;
-        if (canRepeat
-                && !ownMessages.takesFrame(
-                        of, isFull ? messages.previous() : newest - 1, isFull ? messages.round() : -1)) {
+        if (!ownMessages.takesFrame(of, isFull ? messages.previous() : newest - 1, isFull ? messages.round() : -1)) {
             return true;
         }
         for (MessageDecoder next : messages.message()) {
@@ -254,7 +250,7 @@ final class IncomingFrames implements ClientTransport.FrameHandler {
             }
             message.to(of, next.number()).at(next.index());
             int payload = messages.limit() + MessageDecoder.payloadHeaderLength();
-            if (!ownMessages.onMessage(message.payload(frame, payload, next.payloadLength())) && canRepeat) {
+            if (!ownMessages.onMessage(message.payload(frame, payload, next.payloadLength()))) {
                 ownMessages.pause();
                 return true;
             }

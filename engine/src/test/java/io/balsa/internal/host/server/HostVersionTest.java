@@ -10,6 +10,7 @@ import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.runtime.EarlierRelease;
 import io.balsa.internal.runtime.LoopView;
+import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.internal.wire.Envelope;
 import java.time.Duration;
 import java.util.List;
@@ -77,19 +78,24 @@ class HostVersionTest {
         assertThat(storedOn(1)).containsExactly(OWN, OWN);
     }
 
-    @Test
-    void everyOldGroupIsMigratedUnderAHoldWithAHostDown() {
-        TurnedHosts old = new TurnedHosts(3, "");
-        old.firstVersion = 16;
+    private static TurnedHosts begunWith(int version, int groups) {
+        TurnedHosts old = new TurnedHosts(3, "", true);
+        old.firstVersion = version;
         for (int host = 1; host <= 3; host++) {
             old.kill(host);
             old.start(host);
         }
-        for (int group = 1; group <= 2; group++) {
+        for (int group = 1; group <= groups; group++) {
             old.await(old.host(1).catalogue().create("g" + group, "count", 1_000_000, 3, List.of(1, 2, 3)));
             old.pass(1_500);
             old.await(old.host(1).submit(group, ADD)).asLong();
         }
+        return old;
+    }
+
+    @Test
+    void everyOldGroupIsMigratedUnderAHoldWithAHostDown() {
+        TurnedHosts old = begunWith(16, 2);
         old.await(new ClusterCalls(old.await(old.host(1).shard.handle(2)).calls())
                 .holdUpgrade(true, Duration.ofSeconds(5)));
         assertThat(storedOn(old, 1)).containsExactly(16, 16, 16);
@@ -125,26 +131,24 @@ class HostVersionTest {
         assertThat(HostStatusAnswersTest.statusOf(hosts, 2)).contains("holding_version:0");
     }
 
-    /** The earlier release reads no bundles. */
     @Test
-    void snapshotsShareNoWriteUnderAHold() {
-        List.of("g2", "g3", "g4").forEach(name -> create(name, List.of(1, 2, 3)));
-        hold(1, 2, true);
-        restartAll();
-        hosts.pass(4_000);
+    void snapshotsShareWritesOnceAnOldCatalogueIsMigrated() {
+        TurnedHosts old = begunWith(RuleVersions.BUNDLED_SNAPSHOTS - 1, 4);
 
-        compactAll();
-        assertThat(hosts.store(1).ofGroup(1).list()).hasSize(1);
-        assertThat(hosts.store(1).ofGroup(1).wasAskedToShare()).isFalse();
+        compactAll(old);
+        assertThat(old.store(1).ofGroup(1).list()).hasSize(1);
+        assertThat(old.store(1).ofGroup(1).wasAskedToShare()).isFalse();
 
-        hold(1, 2, false);
-        hosts.pass(4_000);
-        compactAll();
-        assertThat(hosts.store(1).ofGroup(1).wasAskedToShare()).isTrue();
-        assertThat(hosts.store(1).ofGroup(Catalogue.GROUP_ID).wasAskedToShare()).isFalse();
+        old.firstVersion = 0;
+        List.of(1, 2, 3).forEach(old::kill);
+        List.of(1, 2, 3).forEach(old::start);
+        old.pass(4_000);
+        compactAll(old);
+        assertThat(old.store(1).ofGroup(1).wasAskedToShare()).isTrue();
+        assertThat(old.store(1).ofGroup(Catalogue.GROUP_ID).wasAskedToShare()).isFalse();
     }
 
-    private void compactAll() {
+    private static void compactAll(TurnedHosts hosts) {
         hosts.await(hosts.host(1).submit(1, ADD)).asLong();
         List.of(1, 2, 3, 4, Catalogue.GROUP_ID).forEach(hosts.host(1).shard.wakeups::onSnapshotWanted);
         hosts.pass(3_000);

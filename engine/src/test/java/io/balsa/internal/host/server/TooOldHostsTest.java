@@ -73,7 +73,7 @@ class TooOldHostsTest {
         hosts.aroundTransports = EarlierRelease.answering(18);
         IntStream.rangeClosed(1, 3).forEach(hosts::kill);
         IntStream.rangeClosed(1, 3).forEach(hosts::start);
-        ClientShard client = client(18);
+        ClientShard client = client(19);
         try (CapturedLog log = new CapturedLog("io.balsa.client")) {
             assertThat(query(client)).isEqualTo(new Outcome.NotAppended(Reason.NODE_TOO_OLD));
             assertThat(log.containing(VERSION)).hasSize(1);

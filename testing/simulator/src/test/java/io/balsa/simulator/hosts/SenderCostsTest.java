@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.simulator.check.AnswersInTime;
 import io.balsa.simulator.check.ServesAtCapacity;
-import io.balsa.simulator.frame.WireVersions;
 import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.run.Result;
 import io.balsa.simulator.run.Run;
@@ -88,13 +87,6 @@ class SenderCostsTest {
         assertServed(Run.of(costlyBurst(team, place, callers, calls)));
     }
 
-    @Tag("thorough")
-    @ParameterizedTest
-    @CsvSource({"1, 1, commands", "1, 1, reads", "1, 50, plain", "0, 1, commands"})
-    void thatHoldsForClientsThatKnowNoSlowStart(int team, int callers, String calls) {
-        assertServed(withEarlierClients(costlyBurst(team, "remote", callers, calls)));
-    }
-
     private static Plan costlyBurst(int team, String place, int callers, String calls) {
         return plan(
                 "submit-ms=3000 safety-ms=11000",
@@ -108,26 +100,6 @@ class SenderCostsTest {
     @CsvSource({"commands, 0", "commands, 100", "plain, 100", "reads, 100"})
     void theFirstBurstOfACheapClientLosesNoCall(String calls, int distanceMs) {
         assertPasses(AnswersInTime.NAME, Run.of(cheapBurst(calls, distanceMs)));
-    }
-
-    @Tag("thorough")
-    @ParameterizedTest
-    @CsvSource({"commands, 0", "commands, 100", "plain, 100", "reads, 100"})
-    void neitherDoesThatOfAClientThatKnowsNoSlowStart(String calls, int distanceMs) {
-        assertPasses(AnswersInTime.NAME, withEarlierClients(cheapBurst(calls, distanceMs)));
-    }
-
-    /** Their frames name the wire version of 0.9.0. */
-    private static Result withEarlierClients(Plan plan) {
-        return Run.told(
-                plan,
-                false,
-                _ -> {},
-                simulation -> simulation.network().rewriteWith(message -> {
-                    if (message.from() < 0) {
-                        WireVersions.rewrite(message.frame(), 18);
-                    }
-                }));
     }
 
     private static Plan cheapBurst(String calls, int distanceMs) {
