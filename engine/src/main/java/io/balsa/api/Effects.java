@@ -160,6 +160,15 @@ public interface Effects {
     }
 
     /**
+     * Whether an event that no reader could decode is published without content. Equal on all replicas.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default boolean emptiesUndecodableEvents() {
+        return true;
+    }
+
+    /**
      * Says what keeps a newer schema from coming into force; empty if this node knows of none. It differs between replicas.
      *
      * @hidden Internal, not part of the API.

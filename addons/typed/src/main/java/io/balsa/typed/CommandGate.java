@@ -184,6 +184,11 @@ final class CommandGate<C> {
         return engine != null && engine.isRaisingVersion();
     }
 
+    /** As {@link Effects#emptiesUndecodableEvents}. */
+    boolean emptiesUndecodableEvents() {
+        return engine == null || engine.emptiesUndecodableEvents();
+    }
+
     private boolean admits(
             OwnSchema.@Nullable Stored stored, Schema types, DirectBuffer bytes, int offset, int length) {
         boolean isBinary = BinaryCodec.isBinary(bytes, offset, length);

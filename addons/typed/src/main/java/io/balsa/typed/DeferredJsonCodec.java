@@ -48,6 +48,11 @@ final class DeferredJsonCodec<T> implements ValidatingCodec<T> {
     }
 
     @Override
+    public T decodeWhole(byte[] bytes) {
+        return load().decodeWhole(bytes);
+    }
+
+    @Override
     public byte[] encodeUnmarked(T reply) {
         return load().encodeUnmarked(reply);
     }

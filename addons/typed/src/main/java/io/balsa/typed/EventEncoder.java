@@ -37,7 +37,7 @@ final class EventEncoder<E> {
     }
 
     /**
-     * An event that a built-in codec cannot encode becomes empty. No reader can decode that, so none misses it unawares.
+     * An event that a built-in codec cannot encode, or not decode again, becomes empty. No reader can decode that, so none misses it unawares.
      *
      * @return valid until the next call; null if the release in force does not have this kind of event
      */
@@ -54,6 +54,8 @@ final class EventEncoder<E> {
                         "an event is not published, because its type is newer than the schema in force at that"
                                 + " index (see docs/develop/releasing.md#changing-types)",
                         EARLY.incrementAndGet());
+            } else if (gate.emptiesUndecodableEvents()) {
+                type.requireDecodable(bytes);
             }
             return bytes;
         } catch (IllegalArgumentException e) {

@@ -195,6 +195,12 @@ public final class JacksonCodecs implements Codec.Factory {
         }
 
         @Override
+        public T decodeWhole(byte[] bytes) {
+            return new JacksonCodec<T>(reader.withHandler(MarkedRecords.ONLY_MARKS), writer, use)
+                    .decode(bytes, 0, bytes.length);
+        }
+
+        @Override
         public byte[] encodeUnmarked(T reply) {
             return new JacksonCodec<T>(reader, writer.withAttribute(MarkedRecords.UNMARKED, true), use).encode(reply);
         }

@@ -15,6 +15,9 @@ interface ValidatingCodec<T> extends Codec<T> {
     /** As {@link #decode}, without the checks that {@link #validate} has made. */
     T decodeValidated(byte[] bytes);
 
+    /** As {@link #decode}, but refuses the components of a reply that its type neither has nor has removed. */
+    T decodeWhole(byte[] bytes);
+
     /** As {@link #encode}, without the marks for the order of a reply's sorted collections. */
     byte[] encodeUnmarked(T reply);
 

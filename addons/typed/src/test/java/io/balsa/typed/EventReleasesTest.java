@@ -2,16 +2,20 @@ package io.balsa.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.api.CommandFeed;
 import io.balsa.api.StateMachine;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.SimFeed;
+import io.balsa.simulator.Simulation;
 import io.balsa.simulator.SimulationOptions;
 import io.balsa.typed.Till.First;
 import io.balsa.typed.Till.Second;
+import io.balsa.typed.TypedEventsTest.Ranked;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +116,30 @@ class EventReleasesTest {
 
             assertThat(events(cluster, cluster.simulation.node(1), Till.second(BINARY).type))
                     .isEqualTo(Till.secondEvents(1));
+        }
+    }
+
+    /** Replicas of 0.10.0 publish its bytes, and compare them. */
+    @ParameterizedTest
+    @ValueSource(ints = {19, 20})
+    void anUndecodableEventIsEmptiedOnlyFromTheClustersVersion20On(int version) {
+        Ranked compared = new Ranked(1, new TreeSet<>(String.CASE_INSENSITIVE_ORDER));
+        SimulationOptions options =
+                SimulationOptions.of(1).stateMachine(() -> new Till<>(BINARY, Ranked.class, _ -> List.of(compared)));
+        try (Simulation simulation = new Simulation(1, options)) {
+            simulation.node(1).imitateVersion(version);
+            simulation.advance(Duration.ofSeconds(5));
+            simulation.await(simulation.remoteClient().propose(BINARY.encodeCommand(1L)));
+            CommandFeed feed = Objects.requireNonNull(SimFeed.open(simulation.node(1), calls -> calls.tail(1)))
+                    .feed()
+                    .topics(Till.TOPIC);
+            List<Boolean> areEmpty = new ArrayList<>();
+            for (int turn = 0; turn < 100; turn++) {
+                simulation.advance(Duration.ofMillis(10));
+                feed.pollTopics(event -> areEmpty.add(event.length() == 0), Duration.ZERO);
+            }
+
+            assertThat(areEmpty).containsExactly(version == 20);
         }
     }
 

@@ -3,6 +3,9 @@ package io.balsa.typed;
 import static io.balsa.typed.Till.BINARY;
 import static io.balsa.typed.Till.JSON;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Collections.singleton;
+import static java.util.Collections.singletonMap;
+import static java.util.Comparator.reverseOrder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -14,16 +17,22 @@ import io.balsa.api.StateMachineSchema;
 import io.balsa.typed.Till.First;
 import io.balsa.typed.Till.Second;
 import io.balsa.typed.Till.WithoutChange;
+import io.balsa.typed.annotation.Removed;
 import io.balsa.typed.internal.schema.OwnSchema;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +44,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The bytes and the schema of typed events, without an engine. */
 class TypedEventsTest {
     record Chain(Optional<Chain> next) {}
+
+    record Ranked(long id, NavigableSet<String> names) {}
+
+    @Removed("names")
+    record Unranked(long id) {}
+
+    record Nulls(Deque<String> queue, Map<String, Long> counts) {}
 
     sealed interface Widened {
         record Changed(First.Coin coin, long count) implements Widened {}
@@ -81,8 +97,13 @@ class TypedEventsTest {
 
         assertThat(second.type.decode(published(first, first).getFirst()))
                 .isEqualTo(new Second.Paid(7, Optional.empty(), items, Till.descending(5, 10)));
-        assertThat(first.type.decode(newer.get(1)))
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> first.type.decode(newer.get(1)))
+                .withMessageContaining("upgrade this reader");
+        assertThat(first.type.ignoringUnknownComponents().decode(newer.get(1)))
                 .isEqualTo(Till.firstEvents(7).getFirst());
+        assertThat(first.type.decode(newer.get(3)))
+                .isEqualTo(Till.firstEvents(7).getLast());
         assertThatIllegalArgumentException().isThrownBy(() -> first.type.decode(newer.getFirst()));
     }
 
@@ -101,6 +122,39 @@ class TypedEventsTest {
                 .isThrownBy(() -> till.type.decode(events.getFirst()))
                 .withMessageContaining("could not encode it");
         assertThat(till.type.decode(events.get(1))).isEqualTo(end);
+    }
+
+    @ParameterizedTest
+    @MethodSource("protocols")
+    void aReaderSkipsTheComponentsThatItsTypeHasRemoved(Protocol<Long, String, Long> protocol) {
+        Till<Ranked> till =
+                new Till<>(protocol, Ranked.class, _ -> List.of(new Ranked(1, new TreeSet<>(reverseOrder()))));
+        EventType<Unranked> later = protocol.withEvents(Unranked.class).events(Unranked.class);
+
+        assertThat(published(till, till)).map(later::decode).containsExactly(new Unranked(1));
+    }
+
+    @ParameterizedTest
+    @MethodSource("protocols")
+    void anEventThatNoReaderCouldDecodeCountsAsOneThatCannotBeEncoded(Protocol<Long, String, Long> protocol) {
+        Ranked natural = new Ranked(1, new TreeSet<>(Set.of("a", "B")));
+        Ranked compared = new Ranked(2, new TreeSet<>(String.CASE_INSENSITIVE_ORDER));
+        Till<Ranked> till = new Till<>(protocol, Ranked.class, _ -> List.of(compared, natural));
+        List<byte[]> events = published(till, till);
+
+        assertThat(events.getFirst()).isEmpty();
+        assertThat(till.type.decode(events.getLast())).isEqualTo(natural);
+    }
+
+    @Test
+    void soDoesOneWithANullThatItsFormatCannotHold() {
+        Till<Nulls> binary =
+                new Till<>(BINARY, Nulls.class, _ -> List.of(new Nulls(new LinkedList<>(singleton(null)), Map.of())));
+        Till<Nulls> json =
+                new Till<>(JSON, Nulls.class, _ -> List.of(new Nulls(new LinkedList<>(), singletonMap(null, 1L))));
+
+        assertThat(published(binary, binary)).containsExactly(new byte[0]);
+        assertThat(published(json, json)).containsExactly(new byte[0]);
     }
 
     @Test

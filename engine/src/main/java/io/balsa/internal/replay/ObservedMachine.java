@@ -274,6 +274,11 @@ final class ObservedMachine implements StateMachine {
         }
 
         @Override
+        public boolean emptiesUndecodableEvents() {
+            return effects.emptiesUndecodableEvents();
+        }
+
+        @Override
         public boolean isRaisingVersion() {
             return effects.isRaisingVersion();
         }

@@ -44,5 +44,11 @@ public final class RuleVersions {
     /** A host stores small snapshots in bundles. The catalogue's version decides, for all groups. */
     public static final int BUNDLED_SNAPSHOTS = 19;
 
+    /** A typed event that no reader could decode is published without content. */
+    public static final int EMPTIED_EVENTS = 20;
+
+    /** A cursor records from where its reader has had nothing to read. */
+    public static final int QUIET_CURSORS = 20;
+
     private RuleVersions() {}
 }

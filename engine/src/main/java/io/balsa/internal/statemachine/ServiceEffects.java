@@ -84,6 +84,11 @@ final class ServiceEffects implements Effects {
     }
 
     @Override
+    public boolean emptiesUndecodableEvents() {
+        return service.clusterVersion() >= RuleVersions.EMPTIED_EVENTS;
+    }
+
+    @Override
     public boolean isRaisingVersion() {
         return isRaisingVersion;
     }

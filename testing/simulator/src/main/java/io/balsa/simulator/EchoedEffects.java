@@ -246,6 +246,11 @@ final class EchoedEffects {
         }
 
         @Override
+        public boolean emptiesUndecodableEvents() {
+            return real.emptiesUndecodableEvents();
+        }
+
+        @Override
         public boolean isRaisingVersion() {
             return real.isRaisingVersion();
         }

@@ -157,6 +157,13 @@ public final class BinaryCodec<T> {
         return decode(reused.input(bytes, offset, length, purpose, limits));
     }
 
+    /** Reads a reply or event, and refuses the components that its type neither has nor has removed. */
+    public T decodeWhole(DirectBuffer bytes, int offset, int length) {
+        Input in = new Input(bytes, offset, length, purpose, Limits.STORED);
+        in.mustBeWhole = true;
+        return decode(in);
+    }
+
     private T decode(Input in) {
         try {
             return read(in);

@@ -33,6 +33,9 @@ final class Input {
 
     String marksOfNextComponent = "";
 
+    /** Whether a reply must not have unknown components either. */
+    boolean mustBeWhole;
+
     private final DirectBuffer buffer;
     private @Nullable InputStream stream;
     private int position;

@@ -7,6 +7,7 @@ import io.balsa.typed.internal.model.DefaultValue;
 import io.balsa.typed.internal.model.Records;
 import io.balsa.typed.internal.model.SortOrder;
 import io.balsa.typed.internal.model.StoredNames;
+import io.balsa.typed.internal.model.UnknownComponents;
 import io.balsa.typed.internal.schema.Definition;
 import io.balsa.typed.internal.schema.InvalidRequestException;
 import io.balsa.typed.internal.schema.OwnSchema;
@@ -324,6 +325,8 @@ final class RecordCoder implements Coder {
         }
         if (key == Tags.ORDER_KEY) {
             in.marksOfNextComponent = in.readText();
+        } else if (in.mustBeWhole && !removedKeys.contains(key)) {
+            throw UnknownComponents.refusal(type);
         } else {
             in.marksOfNextComponent = "";
             in.skip();

@@ -2,6 +2,7 @@ package io.balsa.typed.internal.json;
 
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.model.OrderMarks;
+import io.balsa.typed.internal.model.UnknownComponents;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
@@ -34,6 +36,22 @@ public final class MarkedRecords extends SimpleModule {
 
     private static final long serialVersionUID = 1;
     private static final String PROPERTY = "@order";
+
+    /** Refuses every unknown property but the marks, which may be those of a removed component. */
+    public static final DeserializationProblemHandler ONLY_MARKS = new DeserializationProblemHandler() {
+        @Override
+        public boolean handleUnknownProperty(
+                DeserializationContext context,
+                JsonParser parser,
+                ValueDeserializer<?> reader,
+                Object record,
+                String name) {
+            if (!name.equals(PROPERTY)) {
+                throw UnknownComponents.refusal(reader.handledType());
+            }
+            return false;
+        }
+    };
 
     @Override
     public void setupModule(SetupContext context) {
