@@ -441,6 +441,7 @@
         <field name="ownerSince" id="9" type="int64" sinceVersion="10" description="Index of the entry by which it took its cursor; 0: it owns none"/>
         <field name="mode" id="10" type="FeedMode" sinceVersion="12" description="Earlier versions ignore it, and answer with COMMANDS"/>
         <field name="previousIndex" id="11" type="int64" sinceVersion="12" description="The entry that previousTerm and previousTimeMs describe: fromIndex itself if the reader has had events of it, else the one before"/>
+        <field name="fromEvents" id="13" type="int32" sinceVersion="20" description="The number of the last event of fromIndex that the reader has had; 0: none. Null: its pages must end with an index"/>
         <data name="topics" id="12" type="varDataEncoding" sinceVersion="19" description="For the modes TOPICS and ALL: each in UTF-8, after its length as an int16"/>
     </sbe:message>
 
@@ -458,6 +459,8 @@
         <field name="timeMs" id="12" type="int64" sinceVersion="10" description="Of the entry before nextIndex; 0: not known"/>
         <field name="mode" id="13" type="FeedMode" sinceVersion="12" description="Echoed"/>
         <field name="isDisputed" id="14" type="BooleanType" sinceVersion="14" description="The state of the member differs from another's, and no majority has decided"/>
+        <field name="fromEvents" id="15" type="int32" sinceVersion="20" description="Echoed"/>
+        <field name="nextEvents" id="16" type="int32" sinceVersion="20" description="fromEvents of the next request. If it is not 0, nextIndex is fromIndex, and term and timeMs are of that entry"/>
         <data name="bytes" id="11" type="varDataEncoding"/>
     </sbe:message>
 

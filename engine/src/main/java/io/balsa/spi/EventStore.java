@@ -12,11 +12,59 @@ import java.util.function.BiConsumer;
  */
 public interface EventStore {
     /**
-     * Names a file, which holds all events from the first index to the last, in so many bytes.
+     * A place between two events of the feed.
+     *
+     * @param events the number of the last event of that index that lies before it; 0 for none
+     * @hidden Internal, not part of the API.
+     */
+    record Place(long index, int events) implements Comparable<Place> {
+        /** Before all events of that index. */
+        public static Place before(long index) {
+            return new Place(index, 0);
+        }
+
+        /** The first index of which no event lies before it. */
+        public long firstWholeIndex() {
+            return events == 0 ? index : index + 1;
+        }
+
+        public boolean isBefore(Place other) {
+            return compareTo(other) < 0;
+        }
+
+        @Override
+        public int compareTo(Place other) {
+            return index == other.index ? Integer.compare(events, other.events) : Long.compare(index, other.index);
+        }
+    }
+
+    /**
+     * Names a file, which holds all events between two places, in so many bytes.
      *
      * @hidden Internal, not part of the API.
      */
-    record Span(long firstIndex, long lastIndex, int length) {}
+    record Span(Place from, Place to, int length) implements Comparable<Span> {
+        /** Of a file that divides no index. */
+        public Span(long firstIndex, long lastIndex, int length) {
+            this(Place.before(firstIndex), Place.before(lastIndex + 1), length);
+        }
+
+        /** The file may lack earlier events of this index. */
+        public long firstIndex() {
+            return from.index;
+        }
+
+        /** The file may lack later events of this index. */
+        public long lastIndex() {
+            return to.firstWholeIndex() - 1;
+        }
+
+        @Override
+        public int compareTo(Span other) {
+            int order = from.equals(other.from) ? to.compareTo(other.to) : from.compareTo(other.from);
+            return order == 0 ? Integer.compare(length, other.length) : order;
+        }
+    }
 
     /** The files, in any order. It leaves out those that a crash has visibly cut. */
     List<Span> list();

@@ -13,9 +13,11 @@ import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.security.CertificateName;
+import io.balsa.spi.ClientTransport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,17 @@ public final class CertifiedClient implements MessageTaker {
 
     /** @param process what stands for the session in commands that have none */
     public CertifiedClient(MemoryNetwork network, String clusterName, int groupId, NanoClock clock, long process) {
+        this(network, clusterName, groupId, clock, process, UnaryOperator.identity());
+    }
+
+    /** @param around wraps its transport */
+    public CertifiedClient(
+            MemoryNetwork network,
+            String clusterName,
+            int groupId,
+            NanoClock clock,
+            long process,
+            UnaryOperator<ClientTransport> around) {
         LimitsConfig limits = LimitsConfig.builder().build();
         ClientSettings settings = new ClientSettings(
                 clusterName,
@@ -45,7 +58,7 @@ public final class CertifiedClient implements MessageTaker {
                 new ClientSettings.Times(100 * MS, 50 * MS, 200 * MS));
         transport = network.client();
         pending = new PendingCalls(limits, clock, (int) process, CallEvents.logged());
-        loop = new ClientLoop(settings, transport, pending, clock, process);
+        loop = new ClientLoop(settings, around.apply(transport), pending, clock, process);
         calls = pending.forms();
         cluster = new ClusterCalls(calls);
         loop.deliverTo(this);

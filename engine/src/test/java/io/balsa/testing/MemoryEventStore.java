@@ -4,7 +4,6 @@ import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EventStore;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,9 +39,7 @@ public final class MemoryEventStore implements EventStore {
     /** By their first index. */
     @Override
     public synchronized List<Span> list() {
-        return files.keySet().stream()
-                .sorted(Comparator.comparingLong(Span::firstIndex))
-                .toList();
+        return files.keySet().stream().sorted().toList();
     }
 
     @Override

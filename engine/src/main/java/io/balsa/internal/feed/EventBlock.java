@@ -1,7 +1,7 @@
 package io.balsa.internal.feed;
 
 import io.balsa.internal.wire.StoredEvent;
-import java.util.Arrays;
+import io.balsa.spi.EventStore.Place;
 import java.util.Objects;
 import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 final class EventBlock {
     /** A search reads about so many bytes of events. */
     private static final int MARK_DISTANCE = 1024;
-
-    private static final int LONGEST_ARRAY = Integer.MAX_VALUE - 8;
 
     private final UnsafeBuffer bytes;
     /** Offsets of events, ascending. */
@@ -25,15 +23,19 @@ final class EventBlock {
         bytes = new UnsafeBuffer(memory);
     }
 
-    /** @return null unless the array has only whole events, in order and within those indexes */
-    static @Nullable EventBlock of(byte[] events, long firstIndex, long lastIndex) {
+    /** @return null unless the array has only whole events, in order and between those places */
+    static @Nullable EventBlock of(byte[] events, Place from, Place to) {
         EventBlock block = new EventBlock(events);
-        for (long index = firstIndex; block.length < events.length; ) {
-            int end = StoredEvent.after(block.bytes, block.length, events.length);
-            if (end < 0 || block.indexAt(block.length) < index || block.indexAt(block.length) > lastIndex) {
+        long index = from.index();
+        for (int number = from.events(); block.length < events.length; ) {
+            int at = block.length;
+            int end = StoredEvent.after(block.bytes, at, events.length);
+            if (end < 0 || block.precedes(at, index, number) || !block.precedes(at, to.index(), to.events())) {
                 return null;
             }
-            index = block.indexAt(block.reserve(end - block.length));
+            block.reserve(end - at);
+            index = block.indexAt(at);
+            number = StoredEvent.number(block.bytes, at);
         }
         return block;
     }
@@ -50,18 +52,29 @@ final class EventBlock {
         return length;
     }
 
-    /** Adds room for one event. @return its offset */
+    int capacity() {
+        return bytes.capacity();
+    }
+
+    /** Takes the room for one event, which must fit. @return its offset */
     int reserve(int count) {
         int at = length;
-        length = Math.addExact(at, count);
-        if (length > bytes.capacity()) {
-            bytes.wrap(Arrays.copyOf(array(), Math.clamp(2L * bytes.capacity(), length, LONGEST_ARRAY)));
-        }
+        length += count;
         if (at - lastMark >= MARK_DISTANCE) {
             marks.addInt(at);
             lastMark = at;
         }
         return at;
+    }
+
+    /** Copies the events of another block from that offset on. */
+    void append(EventBlock other, int offset) {
+        bytes.putBytes(length, other.bytes, offset, other.length - offset);
+        for (int at = offset; at < other.length; ) {
+            int end = other.after(at);
+            reserve(end - at);
+            at = end;
+        }
     }
 
     void clear() {
@@ -78,20 +91,25 @@ final class EventBlock {
         return StoredEvent.after(bytes, offset, length);
     }
 
-    /** The offset of the first event at that index or after it; {@link #length} if there is none. */
-    int find(long index) {
+    /** Whether the event at that offset lies before a {@link Place}. */
+    private boolean precedes(int offset, long index, int events) {
+        return indexAt(offset) == index ? StoredEvent.number(bytes, offset) <= events : indexAt(offset) < index;
+    }
+
+    /** The offset of the first event after a {@link Place}; {@link #length} if there is none. */
+    int find(long index, int events) {
         int low = 0;
         int high = marks.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (indexAt(marks.getInt(middle)) < index) {
+            if (precedes(marks.getInt(middle), index, events)) {
                 low = middle + 1;
             } else {
                 high = middle;
             }
         }
         int at = low == 0 ? 0 : marks.getInt(low - 1);
-        while (at < length && indexAt(at) < index) {
+        while (at < length && precedes(at, index, events)) {
             at = after(at);
         }
         return at;

@@ -5,6 +5,7 @@ import io.balsa.codec.FeedStatus;
 import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.EventStore.Place;
 import io.balsa.spi.EventStore.Span;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -59,18 +60,19 @@ final class EventCopier {
         if (events.losses() != lossesAtSkip || nowNs - skippedAtNs >= retryNs) {
             skippedTo = 0;
         }
-        long from = events.missingFrom(Math.max(neededFrom, skippedTo));
-        if (from == Long.MAX_VALUE) {
+        Place from = events.missingFrom(Math.max(neededFrom, skippedTo));
+        if (from == null) {
             finish();
         } else if (!hasCopied || !events.hasUnwritten()) {
-            fetch.from = from;
-            fetch.previousIndex = from - 1;
+            fetch.from = from.index();
+            fetch.fromEvents = from.events();
+            fetch.previousIndex = from.firstWholeIndex() - 1;
             fetch.clear();
             isFetching = true;
             isAnswered = false;
             server.accept(fetch);
         }
-        return from != Long.MAX_VALUE;
+        return from != null;
     }
 
     private void finish() {
@@ -83,27 +85,30 @@ final class EventCopier {
     }
 
     private void takeAnswer(long neededFrom, long nowNs) {
-        long holeEnd = events.knownFrom(fetch.from);
-        if (neededFrom == Long.MAX_VALUE || holeEnd == fetch.from) {
+        Place from = new Place(fetch.from, fetch.fromEvents);
+        Place holeEnd = events.holeEnd(from.index(), from.events());
+        if (neededFrom == Long.MAX_VALUE || holeEnd == null) {
             return;
         }
-        long next = fetch.status == FeedStatus.COMMANDS || fetch.status == FeedStatus.GAP ? fetch.next : holeEnd;
-        long last = Math.min(next, holeEnd) - 1;
+        Place next = fetch.status == FeedStatus.COMMANDS || fetch.status == FeedStatus.GAP
+                ? new Place(fetch.next, fetch.nextEvents)
+                : holeEnd;
+        Place to = next.isBefore(holeEnd) ? next : holeEnd;
         // In a dispute, no member's events are known to be right.
-        EventBlock block = fetch.status == FeedStatus.COMMANDS && !fetch.isDisputed ? readPage() : null;
+        EventBlock block = fetch.status == FeedStatus.COMMANDS && !fetch.isDisputed ? readPage(from, next) : null;
         if (block != null) {
-            events.keep(new Span(fetch.from, last, block.find(last + 1)), block);
+            events.fill(new Span(from, to, block.find(to.index(), to.events())), block);
             hasCopied = true;
             fetch.follow(fetch);
         } else {
-            skippedTo = fetch.isDisputed ? holeEnd : last + 1;
+            skippedTo = (fetch.isDisputed ? holeEnd : to).firstWholeIndex();
             skippedAtNs = nowNs;
             lossesAtSkip = events.losses();
         }
     }
 
     /** @return null if it is damaged */
-    private @Nullable EventBlock readPage() {
+    private @Nullable EventBlock readPage(Place from, Place to) {
         if (fetch.length() < EntryFrame.HEADER_LENGTH) {
             return null;
         }
@@ -113,6 +118,6 @@ final class EventCopier {
         }
         byte[] bytes = new byte[frame.length()];
         frame.buffer().getBytes(frame.offset(), bytes);
-        return EventBlock.of(bytes, fetch.from, fetch.next - 1);
+        return EventBlock.of(bytes, from, to);
     }
 }

@@ -7,32 +7,33 @@ import io.balsa.internal.statemachine.FeedEvents;
 import io.balsa.internal.wire.NewEvent;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EventStore;
+import io.balsa.spi.EventStore.Place;
 import io.balsa.spi.EventStore.Span;
 import java.io.Flushable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of a replica's feed, for as long as the log has their entries (Rule 43). The newest are in the tail, a block of memory. A full block
- * becomes a file, and never divides an index. Files are synced only before a snapshot, because a replay computes the later ones again. Damage and
- * installed snapshots leave holes, which an {@link EventCopier} fills. Without a store, the blocks stay in memory up to its limit. Loop thread.
+ * The events of a replica's feed (Rule 43). The newest are in the tail, a block of memory. A full block becomes a file, and divides an index only
+ * if that fills a block alone. Files are synced only before a snapshot, because a replay computes the later ones again. Damage, installed snapshots and
+ * a disk without room leave holes, which an {@link EventCopier} fills. Without a store, the blocks stay in memory up to its limit. Loop thread.
  */
 public final class EventLog implements FeedEvents.Sink, LoopPart {
     private static final FailureLog LOG = new FailureLog("io.balsa.node");
     private static final EventBlock EMPTY = new EventBlock(new byte[0]);
-    private static final int FIRST_CAPACITY = 256;
+    private static final Place NOWHERE = Place.before(Long.MAX_VALUE);
 
-    /** By their first index. They do not overlap, and end before the tail. */
-    private NavigableMap<Long, EventRange> ranges = Collections.emptyNavigableMap();
+    /** By their first place. They do not overlap, and end before the tail. */
+    private NavigableMap<Place, EventRange> ranges = Collections.emptyNavigableMap();
     /** Those that have a block, in the order of their writes. */
     private List<EventRange> inMemory = List.of();
 
@@ -43,15 +44,23 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     private @Nullable EventWriter writer;
 
     private EventBlock tail = EMPTY;
-    private EventBlock spare = EMPTY;
-    /** Every event from this index on is in the tail. */
-    private long tailFrom = Long.MAX_VALUE;
+    /** Every event after this place is in the tail. */
+    private Place tailFrom = NOWHERE;
     /** No hole begins at this index or after it; 0 if that has to be found again. */
     private long wholeFrom;
 
+    /** The first index whose events a cursor holds, and that found no room here. Only a replay can compute them again. */
+    private volatile long unstoredFrom = Long.MAX_VALUE;
+
+    // Of the last event.
     private long lastIndex;
-    private long completedBytes;
+    private int lastNumber;
+
+    /** As of the last {@link #poll}. */
+    private long wholeIndex;
+
     private long addedBytes;
+    private LongSupplier heldFrom = () -> Long.MAX_VALUE;
     private long losses;
     private Runnable onBackedUp = () -> {};
 
@@ -62,18 +71,13 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         this.tasks = tasks;
         if (store != null) {
             store.onDamage((span, failure) -> tasks().post(() -> onDamaged(span, failure)));
-            List<Span> files = store.list();
-            if (!files.isEmpty()) {
-                files.stream()
-                        .sorted(Comparator.comparingLong(Span::firstIndex).thenComparingLong(Span::lastIndex))
-                        .forEach(this::addFile);
-            }
+            store.list().stream().sorted().forEach(this::addFile);
         }
     }
 
     /** A file that reaches into the next one was written before a restart from an older snapshot. */
     private void addFile(Span span) {
-        cutBefore(span.firstIndex());
+        cutAt(span.from());
         put(new EventRange(span, null));
     }
 
@@ -83,7 +87,7 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
             ranges = new TreeMap<>();
             inMemory = new ArrayList<>();
         }
-        ranges.put(range.firstIndex(), range);
+        ranges.put(range.span.from(), range);
     }
 
     private BackgroundTasks tasks() {
@@ -100,9 +104,14 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         onBackedUp = action;
     }
 
-    /** Whether nothing more may be applied until the disk has taken some events. */
+    /** Sets the lowest index that a cursor holds. Earlier events make room for later ones if the disk has none. */
+    public void holdFrom(LongSupplier index) {
+        heldFrom = index;
+    }
+
+    /** Whether nothing more should be applied until the disk has taken some events. */
     public boolean isBackedUp() {
-        return writer != null && !inMemory.isEmpty() && memory.isExceeded(writer.isFailing());
+        return store != null && lastIndex != 0 && memory.isBackedUp();
     }
 
     /**
@@ -111,12 +120,10 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
      * @param wholeIndex up to which the state before it has had all its events
      */
     public void onRestored(FeedEvents state, long wholeIndex) {
-        if (tail.length() > 0) {
-            long last = Math.min(wholeIndex, state.quietFrom() - 1);
-            complete(last, tail.find(last + 1));
-        }
-        tailFrom = state.quietFrom();
-        cutBefore(tailFrom);
+        completeBefore(Math.min(wholeIndex + 1, state.quietFrom()));
+        tailFrom = Place.before(state.quietFrom());
+        cutAt(tailFrom);
+        unstoredFrom = Long.MAX_VALUE;
         lastIndex = 0;
         losses++;
         if (writer != null) {
@@ -125,13 +132,19 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         state.recordTo(this);
     }
 
-    private void cutBefore(long index) {
-        while (!ranges.isEmpty() && ranges.lastKey() >= index) {
+    /** Ends the tail, and keeps its events before that index. */
+    private void completeBefore(long index) {
+        if (tail != EMPTY || tailFrom.events() > 0) {
+            complete(Place.before(index), tail.find(index, 0), EMPTY);
+        }
+    }
+
+    private void cutAt(Place place) {
+        while (!ranges.isEmpty() && !ranges.lastKey().isBefore(place)) {
             drop(ranges.lastEntry().getValue());
         }
-        if (!ranges.isEmpty()) {
-            EventRange last = ranges.lastEntry().getValue();
-            last.lastIndex = Math.min(last.lastIndex, index - 1);
+        if (!ranges.isEmpty() && place.isBefore(ranges.lastEntry().getValue().to)) {
+            ranges.lastEntry().getValue().to = place;
         }
         wholeFrom = 0;
     }
@@ -143,10 +156,8 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
      * @return whether none of them is left, also after a power cut
      */
     public boolean discardFrom(long index) {
-        if (tail != EMPTY) {
-            complete(index - 1, tail.find(index));
-        }
-        tailFrom = Long.MAX_VALUE;
+        completeBefore(index);
+        tailFrom = NOWHERE;
         wholeFrom = 0;
         while (!ranges.isEmpty() && ranges.lastEntry().getValue().span.lastIndex() >= index) {
             drop(ranges.lastEntry().getValue());
@@ -159,121 +170,161 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
 
     /** False from {@link #discardFrom} until the next event or state. */
     public boolean hasTail() {
-        return tailFrom != Long.MAX_VALUE;
+        return tailFrom.index() != Long.MAX_VALUE;
     }
 
     @Override
     public void add(NewEvent event) {
         long index = event.index;
-        if (index < tailFrom && index == lastIndex) {
+        if (index < tailFrom.index() && index == lastIndex) {
             // The earlier events of this index were discarded.
             return;
         }
-        if (index < tailFrom) {
-            tailFrom = index;
-            cutBefore(index);
+        if (index < tailFrom.index()) {
+            tailFrom = Place.before(index);
+            cutAt(tailFrom);
         }
-        if (index != lastIndex) {
-            completeIfFull();
-            lastIndex = index;
+        int length = event.length();
+        while (length > tail.capacity() - tail.length()) {
+            extendTail(index, length);
         }
-        if (tail == EMPTY) {
-            tail = spare == EMPTY ? new EventBlock(new byte[FIRST_CAPACITY]) : spare;
-            spare = EMPTY;
-            memory.fillers++;
-        }
-        int offset = tail.reserve(event.length());
-        event.write(tail.bytes(), offset);
-        addedBytes += event.length();
+        event.write(tail.bytes(), tail.reserve(length));
+        lastIndex = index;
+        lastNumber = event.number;
+        addedBytes += length;
     }
 
-    /** Of all events that the state machine has had in this process. */
-    long addedBytes() {
+    /** Of all events that the state machine has had in this process. They count as log. */
+    public long addedBytes() {
         return addedBytes;
     }
 
-    /** A sixteenth of the block is left for its last index, so that its array seldom doubles once more. */
-    private void completeIfFull() {
-        if (tail.length() > memory.blockLength() / 16 * 15) {
-            completedBytes += tail.length();
-            complete(lastIndex, tail.length());
-            if (isBackedUp()) {
-                onBackedUp.run();
-            }
+    /** Moves to a longer block, or to the next one. That takes the earlier events of the index along, unless they fill the present one. */
+    private void extendTail(long index, int length) {
+        if (tail.length() == 0 || (long) tail.length() + length <= memory.blockLength) {
+            EventBlock longer = memory.newTail(this, tail.length() + length);
+            longer.append(tail, 0);
+            complete(tailFrom, 0, longer);
+        } else if (tail.indexAt(0) == index) {
+            complete(new Place(index, lastNumber), tail.length(), memory.newTail(this, memory.blockLength));
+        } else {
+            int offset = tail.find(index, 0);
+            EventBlock next = memory.newTail(this, memory.blockLength);
+            next.append(tail, offset);
+            complete(Place.before(index), offset, next);
+        }
+        if (store != null && memory.isBackedUp()) {
+            onBackedUp.run();
         }
     }
 
-    /** The first bytes of the tail become a range up to that index, and the next tail begins after it. */
-    private void complete(long toIndex, int length) {
+    /** Another group of the host needs the memory of the tail. */
+    void endTail() {
+        Place end = lastIndex <= wholeIndex ? Place.before(lastIndex + 1) : new Place(lastIndex, lastNumber);
+        complete(end, tail.length(), EMPTY);
+        if (store != null) {
+            // This group may be asleep.
+            tasks().post(() -> {});
+        }
+    }
+
+    /** The first bytes of the tail become a range up to that place, where the next tail begins. */
+    private void complete(Place to, int length, EventBlock next) {
         EventBlock block = tail;
-        releaseTail();
-        if (toIndex >= tailFrom) {
-            keep(new Span(tailFrom, toIndex, length), block);
-            tailFrom = toIndex + 1;
+        tail = next;
+        memory.onTailEnded(this, block, next == EMPTY);
+        memory.release(block, false);
+        if (tailFrom.isBefore(to)) {
+            keep(new Span(tailFrom, to, length), block);
+            tailFrom = to;
         }
-    }
-
-    private void releaseTail() {
-        memory.fillers -= tail == EMPTY ? 0 : 1;
-        tail = EMPTY;
     }
 
     /** Adds a range where there is none. */
-    void keep(Span span, EventBlock block) {
+    void fill(Span span, EventBlock block) {
+        memory.makeRoom(block.capacity());
+        keep(span, block);
+    }
+
+    private void keep(Span span, EventBlock block) {
         EventRange range = new EventRange(span, block);
         put(range);
         inMemory.add(range);
-        memory.waiting += span.length();
+        memory.add(block);
+        memory.writers.add(this);
         wholeFrom = span.firstIndex() < wholeFrom ? 0 : wholeFrom;
         if (store != null) {
-            writer().write(range, block);
-        }
-        while (store == null && !inMemory.isEmpty() && memory.isExceeded(false)) {
-            drop(inMemory.getFirst());
+            writer().write(range);
         }
     }
 
+    /** Frees at least one complete block. If the disk takes none, events go: first those that no cursor holds, and then the newest. */
+    void freeMemory() {
+        int blocks = inMemory.size();
+        if (store == null) {
+            drop(inMemory.getFirst());
+            return;
+        }
+        if (!writer().drainNow()) {
+            purgeBefore(heldFrom.getAsLong());
+            writer().drainNow();
+        }
+        releaseWritten();
+        if (inMemory.size() == blocks) {
+            giveUp(inMemory.getLast());
+        }
+    }
+
+    private void giveUp(EventRange range) {
+        unstoredFrom = Math.min(unstoredFrom, range.span.firstIndex());
+        drop(range);
+        LOG.warn(describeUnstored(), ++losses);
+    }
+
+    private String describeUnstored() {
+        return "the disk has not taken the feed's events from index " + unstoredFrom + ", which a cursor holds. This"
+                + " replica takes no snapshot until it has copied them from another member, or the cursor has passed"
+                + " them. If no member has them, add disk space and restart one, which computes them again";
+    }
+
     private void drop(EventRange range) {
-        ranges.remove(range.firstIndex());
+        ranges.remove(range.span.from());
         range.isDropped = true;
         wholeFrom = 0;
-        if (range.block != null) {
-            release(range);
-        }
+        release(range, false);
         if (store != null) {
             writer().delete(range.span);
         }
     }
 
-    private void release(EventRange range) {
-        inMemory.remove(range);
-        memory.waiting -= range.span.length();
-        range.block = null;
+    private void release(EventRange range, boolean isReusable) {
+        if (range.block instanceof EventBlock block) {
+            inMemory.remove(range);
+            memory.release(block, isReusable);
+            range.block = null;
+        }
+        if (inMemory.isEmpty()) {
+            memory.writers.remove(this);
+        }
     }
 
-    /** Once a turn. @param wholeIndex the last index of the last entry that is applied whole */
-    public void poll(long wholeIndex, long nowNs) {
-        if (tail != EMPTY && lastIndex <= wholeIndex) {
-            completeIfFull();
-        }
+    private void releaseWritten() {
         while (!inMemory.isEmpty() && inMemory.getFirst().isWritten) {
-            EventBlock block = Objects.requireNonNull(inMemory.getFirst().block);
-            release(inMemory.getFirst());
-            if (block != EMPTY && block.array().length <= memory.blockLength()) {
-                block.clear();
-                spare = block;
-            }
+            release(inMemory.getFirst(), true);
+        }
+    }
+
+    /** Once a turn. @param appliedWhole the last index of the last entry that is applied whole */
+    public void poll(long appliedWhole, long nowNs) {
+        wholeIndex = appliedWhole;
+        releaseWritten();
+        if (unstoredFrom != Long.MAX_VALUE) {
+            Place missing = missingFrom(Math.max(unstoredFrom, heldFrom.getAsLong()));
+            unstoredFrom = missing == null ? Long.MAX_VALUE : missing.index();
         }
         if (writer != null) {
             writer.poll(nowNs);
         }
-    }
-
-    /** Bytes of the blocks that have filled up since this was asked last. They count as log, so that snapshots and cursors bound them too. */
-    public long takeCompletedBytes() {
-        long bytes = completedBytes;
-        completedBytes = 0;
-        return bytes;
     }
 
     /**
@@ -284,62 +335,78 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
      * @return what makes the events that it covers durable; null if there are none
      */
     public @Nullable Flushable onSnapshot(long index, boolean isQuietStored, boolean isHeld) {
-        if (store == null || (tail == EMPTY && ranges.isEmpty() && (isQuietStored || !isHeld))) {
+        boolean isEmpty = tail == EMPTY && ranges.isEmpty() && unstoredFrom == Long.MAX_VALUE;
+        if (store == null || (isEmpty && (isQuietStored || !isHeld))) {
             return null;
         }
-        if (tail != EMPTY || !isQuietStored) {
-            complete(isQuietStored ? lastIndex : index, tail.length());
+        if (isQuietStored) {
+            completeBefore(lastIndex + 1);
+        } else {
+            complete(Place.before(index + 1), tail.length(), EMPTY);
         }
         EventWriter files = writer();
         return () -> {
             files.drain();
             store.sync();
+            if (unstoredFrom <= index) {
+                throw new IOException(describeUnstored());
+            }
         };
     }
 
     /** Drops the ranges that end before that index. */
     public void purgeBefore(long index) {
-        while (!ranges.isEmpty() && ranges.firstEntry().getValue().lastIndex < index) {
+        while (!ranges.isEmpty() && ranges.firstEntry().getValue().lastIndex() < index) {
             drop(ranges.firstEntry().getValue());
         }
     }
 
-    /** The range of an index; null if that belongs to the tail or to a hole. */
+    /** The range of the events after a {@link Place}; null if they belong to the tail or to a hole. */
     @Nullable
-    EventRange rangeOf(long index) {
-        Map.Entry<Long, EventRange> before = index >= tailFrom ? null : ranges.floorEntry(index);
-        return before == null || before.getValue().lastIndex < index ? null : before.getValue();
-    }
-
-    /** The tail, if the events of that index belong there. */
-    @Nullable
-    EventBlock tailOf(long index) {
-        return index >= tailFrom ? tail : null;
-    }
-
-    /** The lowest index from that one on whose events are known; {@link Long#MAX_VALUE} for none. */
-    long knownFrom(long index) {
-        if (index >= tailFrom || rangeOf(index) != null) {
-            return index;
+    EventRange rangeOf(long index, int events) {
+        if (isInTail(index, events)) {
+            return null;
         }
-        Long next = ranges.higherKey(index);
-        return next == null ? tailFrom : next;
+        Place place = new Place(index, events);
+        Map.Entry<Place, EventRange> before = ranges.floorEntry(place);
+        return before != null && place.isBefore(before.getValue().to) ? before.getValue() : null;
     }
 
-    /** The lowest index from that one on whose events are missing; {@link Long#MAX_VALUE} for none. */
-    long missingFrom(long index) {
+    private boolean isInTail(long index, int events) {
+        return index == tailFrom.index() ? events >= tailFrom.events() : index > tailFrom.index();
+    }
+
+    /** The tail, if the events after a {@link Place} belong there. */
+    @Nullable
+    EventBlock tailOf(long index, int events) {
+        return isInTail(index, events) ? tail : null;
+    }
+
+    /** The end of the hole that a {@link Place} is in, whose index may be {@link Long#MAX_VALUE}; null if the events after it are known. */
+    @Nullable
+    Place holeEnd(long index, int events) {
+        if (isInTail(index, events) || rangeOf(index, events) != null) {
+            return null;
+        }
+        return Objects.requireNonNullElse(ranges.higherKey(new Place(index, events)), tailFrom);
+    }
+
+    /** The beginning of the first hole from that index on; null for none. */
+    @Nullable
+    Place missingFrom(long index) {
         if (wholeFrom == 0) {
-            wholeFrom = tailFrom;
-            for (EventRange range = rangeOf(wholeFrom - 1); range != null; range = rangeOf(wholeFrom - 1)) {
-                wholeFrom = range.firstIndex();
+            Place from = tailFrom;
+            for (EventRange range : ranges.descendingMap().values()) {
+                from = range.to.equals(from) ? range.span.from() : from;
             }
+            wholeFrom = from.firstWholeIndex();
         }
         if (index >= wholeFrom) {
-            return Long.MAX_VALUE;
+            return null;
         }
-        long at = index;
-        for (EventRange range = rangeOf(at); range != null; range = rangeOf(at)) {
-            at = range.lastIndex + 1;
+        Place at = Place.before(index);
+        for (EventRange range = rangeOf(index, 0); range != null; range = rangeOf(at.index(), at.events())) {
+            at = range.to;
         }
         return at;
     }
@@ -375,7 +442,7 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     }
 
     private EventBlock read(Span span) throws IOException {
-        EventBlock block = EventBlock.of(Objects.requireNonNull(store).read(span), span.firstIndex(), span.lastIndex());
+        EventBlock block = EventBlock.of(Objects.requireNonNull(store).read(span), span.from(), span.to());
         if (block == null) {
             throw new DamagedSnapshotException("the file has events that this release cannot read");
         }
@@ -383,12 +450,12 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     }
 
     private void onDamaged(Span span, IOException failure) {
-        EventRange range = ranges.get(span.firstIndex());
+        EventRange range = ranges.get(span.from());
         if (range != null && range.span.equals(span) && range.isWritten) {
             drop(range);
             losses++;
             LOG.warn(
-                    "the feed's events from index " + span.firstIndex() + " to " + range.lastIndex
+                    "the feed's events from index " + span.firstIndex() + " to " + range.lastIndex()
                             + " are damaged here, and come from other members instead: " + failure.getMessage(),
                     1);
         }
@@ -401,17 +468,17 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
 
     @Override
     public void releaseBuffers() {
-        spare = EMPTY;
+        memory.releaseSpare();
     }
 
     /** The loop has ended. The other groups of a host go on using the memory. */
     public void close() {
-        releaseTail();
+        complete(tailFrom, 0, EMPTY);
         if (writer != null) {
             writer.close();
         }
         while (!inMemory.isEmpty()) {
-            release(inMemory.getFirst());
+            release(inMemory.getFirst(), false);
         }
     }
 }

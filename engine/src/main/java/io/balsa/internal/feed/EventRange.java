@@ -1,18 +1,19 @@
 package io.balsa.internal.feed;
 
+import io.balsa.spi.EventStore.Place;
 import io.balsa.spi.EventStore.Span;
 import org.jspecify.annotations.Nullable;
 
-/** Consecutive indexes whose events a member has, in one file or one block of memory. Loop thread, except for the two marks. */
+/** Consecutive events that a member has, in one file or one block of memory. Loop thread, except for the volatile fields. */
 final class EventRange {
-    /** Its file, which may reach beyond {@link #lastIndex}. */
+    /** Its file, which may reach beyond {@link #to}. */
     final Span span;
 
-    long lastIndex;
+    Place to;
 
     /** Null once it is only on the disk. */
     @Nullable
-    EventBlock block;
+    volatile EventBlock block;
 
     volatile boolean isWritten;
     volatile boolean isDropped;
@@ -21,11 +22,12 @@ final class EventRange {
     EventRange(Span span, @Nullable EventBlock block) {
         this.span = span;
         this.block = block;
-        lastIndex = span.lastIndex();
+        to = span.to();
         isWritten = block == null;
     }
 
-    long firstIndex() {
-        return span.firstIndex();
+    /** The last index of which it has events, or knows that there are none. */
+    long lastIndex() {
+        return to.firstWholeIndex() - 1;
     }
 }

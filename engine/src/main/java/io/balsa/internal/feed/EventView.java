@@ -4,6 +4,7 @@ import io.balsa.codec.FeedMode;
 import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.wire.FeedEvent;
 import io.balsa.internal.wire.StoredEvent;
+import io.balsa.spi.EventStore.Place;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -13,18 +14,20 @@ final class EventView {
     private @Nullable EventBlock loaded;
 
     private @Nullable EventBlock block;
-    private long lastIndex;
+    /** Null for the tail. */
+    private @Nullable Place end;
+
     private int offset;
 
-    /** Moves to the events of that index. The result holds until the turn ends. @return false if they are not in memory */
-    boolean seek(EventLog log, long index) {
-        EventRange range = log.rangeOf(index);
+    /** Moves to where that page goes on. The result holds until the turn ends. @return false if those events are not in memory */
+    boolean seek(EventLog log, FeedFetch page) {
+        EventRange range = log.rangeOf(page.next, page.nextEvents);
         if (range == null || !range.equals(loadedRange)) {
             release();
         }
-        block = range == null ? log.tailOf(index) : range.block == null ? loaded : range.block;
-        lastIndex = range == null ? Long.MAX_VALUE : range.lastIndex;
-        offset = block == null ? 0 : block.find(index);
+        block = range == null ? log.tailOf(page.next, page.nextEvents) : range.block == null ? loaded : range.block;
+        end = range == null ? null : range.to;
+        offset = block == null ? 0 : block.find(page.next, page.nextEvents);
         return block != null;
     }
 
@@ -47,9 +50,9 @@ final class EventView {
         return loaded == null ? 0 : loaded.length();
     }
 
-    /** The last index whose events it has. */
+    /** The last index whose events end in its block. */
     long lastIndex() {
-        return lastIndex;
+        return end == null ? Long.MAX_VALUE : end.index() - 1;
     }
 
     /** Of the next event in its block. */
@@ -60,27 +63,39 @@ final class EventView {
     /**
      * Appends those of the next events that the page's reader wants.
      *
-     * @param toIndex at most {@link #lastIndex}, except in the mode {@code EVENTS}, whose events are all at the first index of their entry
-     * @param maxBytes once it has passed so many, it stops at the end of an index, except in that mode
+     * @param toIndex at most {@link #lastIndex}
+     * @param maxBytes once it has passed so many, it stops at the end of an index
      * @return the last index that the page now covers
      */
     long copyTo(FeedFetch page, long toIndex, int maxBytes) {
         EventBlock events = Objects.requireNonNull(block);
-        boolean isPlain = page.mode == FeedMode.EVENTS;
         int start = offset;
-        for (long index = 0; offset < events.length() && events.indexAt(offset) <= toIndex; ) {
-            if (!isPlain && offset - start >= maxBytes && index != 0 && events.indexAt(offset) != index) {
+        for (long index = 0; offset < events.length() && events.indexAt(offset) <= toIndex; copyNext(page, events)) {
+            if (offset - start >= maxBytes && index != 0 && events.indexAt(offset) != index) {
                 return events.indexAt(offset) - 1;
             }
             index = events.indexAt(offset);
-            int end = events.after(offset);
-            if (isWanted(page, events)) {
-                int from = isPlain ? offset + StoredEvent.EVENT : offset;
-                page.append(events.bytes(), from, end - from);
-            }
-            offset = end;
         }
         return toIndex;
+    }
+
+    /** As {@link #copyTo}, for the rest of a block that ends inside the page's index. The page then ends there too. */
+    void copyRestTo(FeedFetch page) {
+        EventBlock events = Objects.requireNonNull(block);
+        Place last = Objects.requireNonNull(end);
+        for (int endOffset = events.find(last.index(), last.events()); offset < endOffset; ) {
+            copyNext(page, events);
+        }
+        page.nextEvents = last.events();
+    }
+
+    private void copyNext(FeedFetch page, EventBlock events) {
+        int next = events.after(offset);
+        if (isWanted(page, events)) {
+            int from = page.mode == FeedMode.EVENTS ? offset + StoredEvent.EVENT : offset;
+            page.append(events.bytes(), from, next - from);
+        }
+        offset = next;
     }
 
     private boolean isWanted(FeedFetch page, EventBlock events) {

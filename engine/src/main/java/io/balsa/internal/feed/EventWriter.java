@@ -13,7 +13,7 @@ final class EventWriter {
     private static final FailureLog LOG = new FailureLog("io.balsa.node");
     private static final long RETRY_NS = 200_000_000;
 
-    private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
+    private final Queue<EventRange> writes = new ConcurrentLinkedQueue<>();
     private final Queue<Span> deletions = new ConcurrentLinkedQueue<>();
     private final EventStore store;
     private final BackgroundTasks tasks;
@@ -24,15 +24,13 @@ final class EventWriter {
     private long startedNs;
     private long failures;
 
-    private record Write(EventRange range, byte[] events) {}
-
     EventWriter(EventStore store, BackgroundTasks tasks) {
         this.store = store;
         this.tasks = tasks;
     }
 
-    void write(EventRange range, EventBlock block) {
-        writes.add(new Write(range, block.array()));
+    void write(EventRange range) {
+        writes.add(range);
     }
 
     void delete(Span span) {
@@ -47,10 +45,6 @@ final class EventWriter {
     /** No further file is written, so a snapshot that needs one fails. */
     void close() {
         isClosed = true;
-    }
-
-    boolean isFailing() {
-        return isFailing;
     }
 
     /** Whether it needs turns of the loop. */
@@ -73,12 +67,23 @@ final class EventWriter {
         tasks.submit(() -> run(syncs), _ -> onEnded(false), failure -> {
             wantsSync |= syncs;
             onEnded(true);
-            LOG.failed(
-                    "the feed's events could not be stored, and wait in memory. When that is used up, this replica"
-                            + " stops applying commands until they are; check its disk",
-                    ++failures,
-                    failure);
+            report(failure);
         });
+    }
+
+    private void report(Throwable failure) {
+        LOG.failed("the feed's events could not be stored, and wait in memory; check the disk", ++failures, failure);
+    }
+
+    /** As {@link #drain}, on the loop. @return false if that has failed */
+    boolean drainNow() {
+        try {
+            drain();
+            return true;
+        } catch (IOException failure) {
+            report(failure);
+            return false;
+        }
     }
 
     private void onEnded(boolean hasFailed) {
@@ -97,14 +102,15 @@ final class EventWriter {
     /** Does what is queued. A deletion precedes every write that was queued after it, because the two may name the same file. A thread that may wait. */
     synchronized void drain() throws IOException {
         for (int left = writes.size(); left > 0; left--) {
-            Write next = writes.element();
+            EventRange next = writes.element();
+            EventBlock block = next.block;
             deleteQueued();
-            if (!next.range.isDropped) {
-                if (isClosed) {
+            if (!next.isDropped) {
+                if (isClosed || block == null) {
                     throw new IOException("the replica has ended before its events were stored");
                 }
-                store.write(next.range.span, next.events);
-                next.range.isWritten = true;
+                store.write(next.span, block.array());
+                next.isWritten = true;
             }
             writes.remove();
         }

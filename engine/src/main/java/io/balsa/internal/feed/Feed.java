@@ -126,7 +126,7 @@ public final class Feed implements LoopPart {
                 ? Math.max(from, context.raft().firstIndex())
                 : from;
         from = mayCopy ? from : Long.MAX_VALUE;
-        boolean isAnyMissing = events.missingFrom(from) != Long.MAX_VALUE;
+        boolean isAnyMissing = events.missingFrom(from) != null;
         if (copier == null && isAnyMissing) {
             copier = new EventCopier(
                     events, context.raftConfig().electionTimeoutNs(), fetch -> server().onLocalRequest(fetch));

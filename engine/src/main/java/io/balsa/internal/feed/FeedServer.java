@@ -8,6 +8,7 @@ import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.FeedStatus;
 import io.balsa.internal.client.feed.FeedFetch;
 import io.balsa.internal.core.Raft;
+import io.balsa.internal.platform.FailureLog;
 import io.balsa.internal.request.FeedPositions;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.request.Requester;
@@ -15,6 +16,7 @@ import io.balsa.internal.statemachine.Cursors;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.FeedModes;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.spi.EventStore.Place;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -33,6 +35,7 @@ final class FeedServer {
 
     private static final int MAX_TURN_BYTES = 4 << 20;
 
+    private static final FailureLog LOG = new FailureLog("io.balsa.node");
     private static final int READ_BYTES = 512 * 1024;
     private static final int SHORTEST_PART = 1024;
     private static final int PART_OVERHEAD =
@@ -208,16 +211,17 @@ final class FeedServer {
     }
 
     private void takeRequest(Reader reader, FeedFetch fetch, @Nullable PageWindow window) {
+        long position = FeedFetch.position(request.fromIndex(), request.fromEvents());
         boolean isForeseen = window != null
                 && fetch.isOfSameContent(request)
                 && fetch.owner == request.owner()
-                && window.acknowledge(request.fromIndex());
+                && window.acknowledge(position);
         if (isForeseen || (reader.state != State.ANSWERED && fetch.isSameRequest(request))) {
             reader.heardNs = context.clock().nowNs();
             return;
         }
         if (window != null) {
-            window.onRequest(fetch.hasSuccessor() && fetch.next == request.fromIndex());
+            window.onRequest(fetch.hasSuccessor() && FeedFetch.position(fetch.next, fetch.nextEvents) == position);
         }
         fetch.readRequest(request);
         begin(reader);
@@ -232,7 +236,7 @@ final class FeedServer {
                 && window.admitsNextPage(fetch.next <= appliedIndex)
                 && fetch.hasSuccessor()) {
             fetch.follow(fetch);
-            window.add(fetch.from);
+            window.add(FeedFetch.position(fetch.from, fetch.fromEvents));
             begin(reader);
         }
     }
@@ -483,7 +487,9 @@ final class FeedServer {
             return first;
         }
         boolean needsNoLog = fetch.mode == FeedMode.STORED_EVENTS;
-        long known = feed.events.knownFrom(needsNoLog ? fetch.from : Math.max(first, fetch.from));
+        long from = needsNoLog ? fetch.from : Math.max(first, fetch.from);
+        Place holeEnd = feed.events.holeEnd(from, from == fetch.from ? fetch.nextEvents : 0);
+        long known = holeEnd == null ? from : holeEnd.firstWholeIndex();
         // Rule 49: a wrong state may have had wrong events.
         return feed.withholdsState() || known == Long.MAX_VALUE ? Math.max(first, appliedIndex + 1) : known;
     }
@@ -527,10 +533,25 @@ final class FeedServer {
         long toIndex = Math.min(appliedIndex, raft.writtenIndex());
         if (bytes > 0) {
             budget -= bytes;
-            answer(reader, FeedStatus.COMMANDS);
+            onPageFilled(reader, fetch);
         } else if (cold == null && fetch.from <= toIndex) {
             coldTimedIndex = 0;
             readJournal(reader, fetch.from, toIndex);
+        }
+    }
+
+    /** The page of a reader that needs whole indexes goes on with the next block, as far as the memory for clients allows. */
+    private void onPageFilled(Reader reader, FeedFetch fetch) {
+        if (fetch.nextEvents == 0 || fetch.mayEndInsideIndex) {
+            answer(reader, FeedStatus.COMMANDS);
+        } else if (fetch.length() < context.limits().clientBufferShare() / 4) {
+            reader.state = State.WAITING;
+        } else {
+            LOG.warn(
+                    "index " + fetch.from + " has too many events for a reader of Balsa 0.10.0; upgrade that reader",
+                    reader.requests);
+            fetch.clear();
+            answer(reader, FeedStatus.DENIED);
         }
     }
 
@@ -541,10 +562,10 @@ final class FeedServer {
 
     /** @return whether the events that its page begins with are in memory. If not, their file is read first */
     private boolean findEvents(Reader reader) {
-        if (!FeedModes.hasEvents(reader.fetch.mode) || reader.events.seek(feed.events, reader.fetch.from)) {
+        if (!FeedModes.hasEvents(reader.fetch.mode) || reader.events.seek(feed.events, reader.fetch)) {
             return true;
         }
-        if (!isLoading && feed.events.rangeOf(reader.fetch.from) instanceof EventRange range) {
+        if (!isLoading && feed.events.rangeOf(reader.fetch.next, reader.fetch.nextEvents) instanceof EventRange range) {
             long requests = reader.requests;
             isLoading = true;
             reader.state = State.READING;
@@ -591,11 +612,11 @@ final class FeedServer {
         }
         // The log may have been purged meanwhile, and with it the record of what was applied.
         boolean isThere = reader.fetch.from >= firstIndex(reader.fetch);
-        if (isThere && FeedModes.hasEvents(reader.fetch.mode) && !reader.events.seek(feed.events, reader.fetch.from)) {
+        if (isThere && FeedModes.hasEvents(reader.fetch.mode) && !reader.events.seek(feed.events, reader.fetch)) {
             // Its events have gone to the disk meanwhile.
             reader.state = State.WAITING;
         } else if (isThere && pages.fromJournal(reader.fetch, reader.events, frames, offset, length)) {
-            answer(reader, FeedStatus.COMMANDS);
+            onPageFilled(reader, reader.fetch);
         } else {
             askOthers(reader);
         }
@@ -617,6 +638,7 @@ final class FeedServer {
         FeedFetch fetch = reader.fetch;
         fetch.clear();
         fetch.next = Math.max(fetch.from + 1, readableFrom);
+        fetch.nextEvents = 0;
         fetch.snapshotIndex = feed.snapshots == null || feed.withholdsState() ? 0 : feed.snapshots.newestIndex();
         answer(reader, FeedStatus.GAP);
     }
@@ -666,7 +688,7 @@ final class FeedServer {
             reader.relay.dropPages();
         }
         if (status == FeedStatus.COMMANDS) {
-            reader.timedIndex = reader.fetch.next - 1;
+            reader.timedIndex = reader.fetch.lastIndex();
             reader.timeMs = reader.fetch.timeMs;
         }
         reader.fetch.status = status;

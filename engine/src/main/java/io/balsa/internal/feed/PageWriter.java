@@ -44,9 +44,11 @@ final class PageWriter {
     int fromMemory(FeedFetch page, EventView events, long appliedIndex, int maxBytes) {
         int bytes = 0;
         caller = null;
-        long last = FeedModes.hasEvents(page.mode) ? events.lastIndex() : Long.MAX_VALUE;
-        while (page.next <= appliedIndex && bytes < maxBytes && page.next <= last && raft.entryAt(page.next, entry)) {
+        long last = lastIndex(page, events);
+        boolean goesOn = true;
+        while (goesOn && page.next <= appliedIndex && raft.entryAt(page.next, entry)) {
             bytes += entry.frameLength() + add(page, events, maxBytes - bytes);
+            goesOn = bytes < maxBytes && page.next <= last;
         }
         end(events);
         return bytes;
@@ -56,21 +58,30 @@ final class PageWriter {
     boolean fromJournal(FeedFetch page, EventView events, DirectBuffer frames, int offset, int length) {
         caller = null;
         int room = Math.max(length, COLD_EVENT_BYTES);
-        long last = FeedModes.hasEvents(page.mode) ? events.lastIndex() : Long.MAX_VALUE;
-        for (int at = offset; at < offset + length && room > 0 && page.next <= last; at += entry.frameLength()) {
+        long last = lastIndex(page, events);
+        boolean isFound = false;
+        boolean goesOn = true;
+        for (int at = offset; goesOn && at < offset + length; at += entry.frameLength()) {
             entry.wrap(frames, at);
             if (entry.index() <= page.next && page.next <= entry.lastIndex()) {
+                isFound = true;
                 room -= add(page, events, room);
+                goesOn = room > 0 && page.next <= last;
             }
         }
         end(events);
-        return page.next > page.from;
+        return isFound;
+    }
+
+    /** A page ends with its block of events, and so is bounded whatever one index has. */
+    private static long lastIndex(FeedFetch page, EventView events) {
+        return FeedModes.hasEvents(page.mode) ? events.lastIndex() : Long.MAX_VALUE;
     }
 
     /** Fills a page in the mode {@code STORED_EVENTS} with the rest of one block. @return its length */
     int fromEvents(FeedFetch page, EventView events, long appliedIndex) {
-        int at = page.reserve(EntryFrame.HEADER_LENGTH);
-        page.next = events.copyTo(page, Math.min(appliedIndex, events.lastIndex()), Integer.MAX_VALUE) + 1;
+        int at = beginEvents(page);
+        page.next = copyEvents(page, events, appliedIndex, Integer.MAX_VALUE) + 1;
         writer.origin(0, 0, 0);
         endFrame(page, at, EntryType.NO_OP, page.from, 0);
         end(events);
@@ -102,6 +113,7 @@ final class PageWriter {
         if (page.mode == FeedMode.LOG) {
             page.append(entry.buffer(), entry.frameOffset(), entry.frameLength());
         } else if (page.mode != FeedMode.TOPICS
+                && last >= page.next
                 && (entry.isCommand() || entry.isOnce())
                 && !state.isSkipped(entry.index())) {
             addRejections(page, state);
@@ -140,12 +152,30 @@ final class PageWriter {
 
     /** @return the last index of the entry that the page covers */
     private long addEvents(FeedFetch page, EventView events, int maxBytes) {
-        long wanted =
-                page.mode == FeedMode.EVENTS ? entry.lastIndex() : Math.min(entry.lastIndex(), events.lastIndex());
-        int at = page.reserve(EntryFrame.HEADER_LENGTH);
-        long last = events.copyTo(page, wanted, maxBytes);
+        int at = beginEvents(page);
+        long last = copyEvents(page, events, entry.lastIndex(), maxBytes);
         endFrameUnlessEmpty(page, at, EntryType.NO_OP);
         return last;
+    }
+
+    /** Continues the only frame of a page that has stopped inside its first index. @return the offset of the frame */
+    private int beginEvents(FeedFetch page) {
+        if (page.nextEvents == 0 || page.length() == 0) {
+            return page.reserve(EntryFrame.HEADER_LENGTH);
+        }
+        page.truncate(
+                EntryFrame.HEADER_LENGTH + new EntryFrame().wrap(page.page(), 0).length());
+        return 0;
+    }
+
+    /** @return the last index whose events the page now has to their end */
+    private static long copyEvents(FeedFetch page, EventView events, long toIndex, int maxBytes) {
+        if (page.next > events.lastIndex()) {
+            events.copyRestTo(page);
+            return page.next - 1;
+        }
+        page.nextEvents = 0;
+        return events.copyTo(page, Math.min(toIndex, events.lastIndex()), maxBytes);
     }
 
     private void addRejections(FeedFetch page, FeedState state) {

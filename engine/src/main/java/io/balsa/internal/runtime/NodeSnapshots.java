@@ -84,6 +84,7 @@ final class NodeSnapshots
     final Backfills backfills;
     private final UsableSnapshots usable;
     private long purgedBefore = 1;
+    private long eventBytes;
     /** Of the last snapshot that an outdated replica has stored without restoring it; 0 for none. */
     private long skippedTo;
     /** Null unless this node has no state. */
@@ -129,6 +130,7 @@ final class NodeSnapshots
         abortTransfer = source::abort;
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, this, heartbeatNs, setup.config());
         cursors = new CursorRetention(context.raft(), service, setup.config());
+        applier.events.holdFrom(cursors::neededFrom);
         backfills = new Backfills(context, applier, cursors);
         disk = new DiskReport(context, store, sharesDisk);
         readers = new FeedSnapshots(store, tasks, usable::onFailure);
@@ -355,11 +357,11 @@ final class NodeSnapshots
     }
 
     private void countApplied(long nowNs) {
-        long appliedBytes = applier.takeAppliedBytes();
-        long storedBytes = appliedBytes + applier.events.takeCompletedBytes();
-        taker.onApplied(storedBytes);
+        long appliedBytes = applier.takeAppliedBytes() + applier.events.addedBytes() - eventBytes;
+        eventBytes = applier.events.addedBytes();
+        taker.onApplied(appliedBytes);
         compactIfFull(nowNs);
-        cursors.onApplied(applier.wholeIndex(), storedBytes);
+        cursors.onApplied(applier.wholeIndex(), appliedBytes);
         holds.onApplied(applier.wholeIndex(), appliedBytes);
     }
 

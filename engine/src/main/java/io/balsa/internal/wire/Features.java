@@ -5,8 +5,8 @@ package io.balsa.internal.wire;
  * single fields are in {@code balsa.xml}.
  */
 public final class Features {
-    /** The feed's modes with topics. */
-    public static final int TOPICS = 19;
+    /** Pages of the feed that begin or end inside an index. */
+    public static final int DIVIDED_PAGES = 20;
 
     private Features() {}
 }

@@ -212,7 +212,7 @@ public final class ReceivedFrame {
     }
 
     /** The least length of the fixed block of what one member says to another. Some blocks may end before their last fields. */
-    private static int ofMember(int templateId) {
+    private int ofMember(int templateId) {
         return switch (templateId) {
             case VoteRequestDecoder.TEMPLATE_ID -> VoteRequestDecoder.BLOCK_LENGTH;
             case VoteReplyDecoder.TEMPLATE_ID -> VoteReplyDecoder.BLOCK_LENGTH;
@@ -239,8 +239,8 @@ public final class ReceivedFrame {
             case ReadmissionReplyDecoder.TEMPLATE_ID -> ReadmissionReplyDecoder.BLOCK_LENGTH;
             case CodeReportDecoder.TEMPLATE_ID -> CodeReportDecoder.BLOCK_LENGTH;
             case ClockNoticeDecoder.TEMPLATE_ID -> ClockNoticeDecoder.BLOCK_LENGTH;
-            case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
-            case FeedPageDecoder.TEMPLATE_ID -> FeedPageDecoder.BLOCK_LENGTH;
+            case FeedRequestDecoder.TEMPLATE_ID -> ofFeedRequest();
+            case FeedPageDecoder.TEMPLATE_ID -> ofFeedPage();
             case RepairRequestDecoder.TEMPLATE_ID -> RepairRequestDecoder.BLOCK_LENGTH;
             case RepairReplyDecoder.TEMPLATE_ID -> RepairReplyDecoder.BLOCK_LENGTH;
             default -> NOT_SPOKEN;
@@ -248,11 +248,11 @@ public final class ReceivedFrame {
     }
 
     /** As {@link #ofMember}, for what a client says to a node. */
-    private static int ofClient(int templateId) {
+    private int ofClient(int templateId) {
         return switch (templateId) {
             case RequestsDecoder.TEMPLATE_ID -> RequestsDecoder.roundTripUsEncodingOffset();
             case ClientHelloDecoder.TEMPLATE_ID -> ClientHelloDecoder.BLOCK_LENGTH;
-            case FeedRequestDecoder.TEMPLATE_ID -> FeedRequestDecoder.BLOCK_LENGTH;
+            case FeedRequestDecoder.TEMPLATE_ID -> ofFeedRequest();
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
             case TakeSnapshotDecoder.TEMPLATE_ID -> TakeSnapshotDecoder.BLOCK_LENGTH;
             case ResolveDisputeDecoder.TEMPLATE_ID -> ResolveDisputeDecoder.BLOCK_LENGTH;
@@ -261,16 +261,28 @@ public final class ReceivedFrame {
     }
 
     /** As {@link #ofMember}, for what a node says to a client. */
-    private static int toClient(int templateId) {
+    private int toClient(int templateId) {
         return switch (templateId) {
             case RepliesDecoder.TEMPLATE_ID -> RepliesDecoder.lastTermEncodingOffset();
             case WelcomeDecoder.TEMPLATE_ID -> WelcomeDecoder.BLOCK_LENGTH;
             case GoodbyeDecoder.TEMPLATE_ID -> GoodbyeDecoder.BLOCK_LENGTH;
             case MessagesDecoder.TEMPLATE_ID -> MessagesDecoder.lastTermEncodingOffset();
             case SurvivingEntryDecoder.TEMPLATE_ID -> SurvivingEntryDecoder.BLOCK_LENGTH;
-            case FeedPageDecoder.TEMPLATE_ID -> FeedPageDecoder.BLOCK_LENGTH;
+            case FeedPageDecoder.TEMPLATE_ID -> ofFeedPage();
             default -> NOT_SPOKEN;
         };
+    }
+
+    private int ofFeedRequest() {
+        return version() < Features.DIVIDED_PAGES
+                ? FeedRequestDecoder.fromEventsEncodingOffset()
+                : FeedRequestDecoder.BLOCK_LENGTH;
+    }
+
+    private int ofFeedPage() {
+        return version() < Features.DIVIDED_PAGES
+                ? FeedPageDecoder.fromEventsEncodingOffset()
+                : FeedPageDecoder.BLOCK_LENGTH;
     }
 
     /** Whether what follows the fixed block, which ends at {@code offset}, fits before {@code end}. */

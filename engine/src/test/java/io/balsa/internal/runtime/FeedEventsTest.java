@@ -156,6 +156,23 @@ class FeedEventsTest {
     }
 
     @Test
+    void checkpointsCountTheTimersOfAnIndexAcrossItsPages() {
+        cluster.limits = cluster.limits.toBuilder().maxFeedEventBytes(16 * 1024).build();
+        cluster.keepNotes();
+        fire(200);
+        FeedCalls client = remote();
+
+        Reader reader = read(client.tail(1));
+
+        assertThat(reader.inputs).containsSequence(timers(200));
+        assertThat(reader.checkpoints).as("more than two blocks").anyMatch(at -> at.events() > 60);
+        for (int seen : new int[] {1, 28, 29, 60, 150, 190}) {
+            assertThat(read(client.tail(reader.after("timer " + seen))).inputs)
+                    .isEqualTo(timers(200).subList(seen, 200));
+        }
+    }
+
+    @Test
     void eventsComeInOrderWithCommandsAndOnlyToReadersThatAsk() {
         add(10);
         long session = cluster.leader().adder.session;

@@ -35,6 +35,18 @@ final class SecuredCluster {
         return client;
     }
 
+    /** One whose frames name that wire version. */
+    CertifiedClient clientOfVersion(int version) {
+        clients.add(new CertifiedClient(
+                nodes.network,
+                "test",
+                0,
+                nodes.clock::nowNs,
+                Long.MAX_VALUE - clients.size(),
+                transport -> EarlierRelease.asking(version, transport)));
+        return clients.getLast();
+    }
+
     Outcome add(CertifiedClient client, long number) {
         return await(client.call(CallForms.SUBMIT, Adder.add(number)));
     }

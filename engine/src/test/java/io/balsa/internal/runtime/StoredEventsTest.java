@@ -175,8 +175,8 @@ class StoredEventsTest {
     void whileTheyCannotBeWrittenTheyAreServedFromMemoryAndNoSnapshotCoversThem() {
         cluster.hold();
         IntStream.rangeClosed(1, 3).forEach(id -> files(id).setFull(true));
-        cluster.compact();
-        cluster.publish(400, 400);
+        cluster.publish(40, 1, 30);
+        cluster.snapshotAll();
         cluster.publish(1);
 
         assertThat(nodes.leader().loop.snapshotIndex()).isZero();

@@ -8,9 +8,12 @@ import io.balsa.journal.scrub.DirectFile;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.DiskWork;
 import io.balsa.spi.EventStore;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -19,20 +22,28 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The files {@code FIRST-LAST-LENGTH.events} in a folder of snapshots. Each is the template {@code EventFile} and its events. Any thread. */
+/**
+ * The files {@code FIRST-LAST-LENGTH.events} in a folder of snapshots, or {@code FROM.EVENTS-TO.EVENTS-LENGTH.events} where one divides an index. Each is
+ * the template {@code EventFile} and its events. Any thread.
+ */
 final class EventFiles implements EventStore {
     private static final String ENDING = ".events";
     private static final Pattern NAME = Pattern.compile("0(\\d{18})-(\\d{1,18})-(\\d{1,10})\\.events");
+    private static final Pattern DIVIDED_NAME =
+            Pattern.compile("0(\\d{18})\\.(\\d{1,9})-(\\d{1,18})\\.(\\d{1,9})-(\\d{1,10})\\.events");
     private static final int HEADER = EventFileDecoder.BLOCK_LENGTH;
 
     /** The JDK copies each read and write through native memory of its length, which it keeps. */
@@ -40,6 +51,9 @@ final class EventFiles implements EventStore {
 
     private final Set<Span> files = ConcurrentHashMap.newKeySet(0);
     private final Set<Span> unsynced = ConcurrentHashMap.newKeySet(0);
+    /** Those of the long files, which are listed in their place. */
+    private final Map<Span, EventFilePart> parts = new ConcurrentHashMap<>(0);
+
     private final Object syncing = new Object();
     private final Folder folder;
     private volatile boolean areNamesUnsynced;
@@ -54,11 +68,10 @@ final class EventFiles implements EventStore {
     /** Finds the files, and deletes those that a crash has cut. */
     void load() throws IOException {
         for (Path file : folder.files(ENDING)) {
-            Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
-            long length = name.matches() ? Long.parseLong(name.group(3)) : -1;
-            if (length >= 0 && length <= Integer.MAX_VALUE && Files.size(file) == HEADER + length) {
-                files.add(new Span(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)), (int) length));
-            } else if (length >= 0) {
+            Span span = spanOf(String.valueOf(file.getFileName()));
+            if (span != null && Files.size(file) == (long) HEADER + span.length() && divideIfLong(span)) {
+                files.add(span);
+            } else if (span != null) {
                 folder.delete(file);
             }
         }
@@ -67,14 +80,80 @@ final class EventFiles implements EventStore {
         areNamesUnsynced = !files.isEmpty();
     }
 
+    /** @return null for the name of another program's file */
+    private static @Nullable Span spanOf(String name) {
+        try {
+            Matcher whole = NAME.matcher(name);
+            if (whole.matches()) {
+                return new Span(
+                        Long.parseLong(whole.group(1)),
+                        Long.parseLong(whole.group(2)),
+                        Integer.parseInt(whole.group(3)));
+            }
+            Matcher divided = DIVIDED_NAME.matcher(name);
+            return divided.matches()
+                    ? new Span(placeOf(divided, 1), placeOf(divided, 3), Integer.parseInt(divided.group(5)))
+                    : null;
+        } catch (NumberFormatException tooLong) {
+            return null;
+        }
+    }
+
+    private static Place placeOf(Matcher name, int group) {
+        return new Place(Long.parseLong(name.group(group)), Integer.parseInt(name.group(group + 1)));
+    }
+
+    private static boolean isDivided(Span span) {
+        return span.from().events() > 0 || span.to().events() > 0;
+    }
+
     private Path fileOf(Span span) {
-        return folder.file(
-                String.format(Locale.ROOT, "%019d-%d-%d", span.firstIndex(), span.lastIndex(), span.length()) + ENDING);
+        Place from = span.from();
+        Place to = span.to();
+        String rest =
+                isDivided(span) ? "." + from.events() + "-" + to.index() + "." + to.events() : "-" + span.lastIndex();
+        return folder.file(String.format(Locale.ROOT, "%019d%s-%d", from.index(), rest, span.length()) + ENDING);
+    }
+
+    /** Release 0.10.0 put all events of an index into one file, which may not fit into the heap. @return false if the file is damaged */
+    private boolean divideIfLong(Span span) throws IOException {
+        if (span.length() <= 2 * EventFilePart.LENGTH) {
+            return true;
+        }
+        CRC32C checksum = checksumOfHeader(span);
+        try (InputStream file = new BufferedInputStream(Files.newInputStream(fileOf(span)), PIECE)) {
+            byte[] header = file.readNBytes(HEADER);
+            List<EventFilePart> found = EventFilePart.divide(span, new CheckedInputStream(file, checksum));
+            if (!Arrays.equals(header, header(span, checksum.getValue()))) {
+                return false;
+            }
+            found.forEach(part -> parts.put(part.span(), part));
+            return true;
+        } catch (EOFException damaged) {
+            return false;
+        } catch (IOException cause) {
+            if (failureOfRead(fileOf(span), cause) instanceof DamagedSnapshotException) {
+                return false;
+            }
+            throw cause;
+        }
     }
 
     @Override
     public List<Span> list() {
-        return List.copyOf(files);
+        return files.stream().flatMap(this::listed).toList();
+    }
+
+    private Stream<Span> listed(Span file) {
+        List<Span> own = parts.values().stream()
+                .filter(part -> part.file().equals(file))
+                .map(EventFilePart::span)
+                .toList();
+        return own.isEmpty() ? Stream.of(file) : own.stream();
+    }
+
+    private void reportDamage(Span file, IOException damage) {
+        listed(file).forEach(span -> damageListener.accept(span, damage));
     }
 
     @Override
@@ -120,6 +199,13 @@ final class EventFiles implements EventStore {
         CRC32C checksum = new CRC32C();
         int from = EventFileEncoder.lengthEncodingOffset();
         checksum.update(header(span, 0), from, HEADER - from);
+        if (isDivided(span)) {
+            checksum.update(ByteBuffer.allocate(2 * Integer.BYTES)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .putInt(span.from().events())
+                    .putInt(span.to().events())
+                    .flip());
+        }
         return checksum;
     }
 
@@ -167,7 +253,7 @@ final class EventFiles implements EventStore {
             }
         } catch (NoSuchFileException gone) {
             unsynced.remove(span);
-            damageListener.accept(span, gone);
+            reportDamage(span, gone);
         }
     }
 
@@ -183,18 +269,20 @@ final class EventFiles implements EventStore {
 
     @Override
     public byte[] read(Span span) throws IOException {
-        Path path = fileOf(span);
+        EventFilePart part = parts.get(span);
+        Path path = fileOf(part == null ? span : part.file());
         byte[] events = new byte[span.length()];
         byte[] header;
         try (InputStream file = Files.newInputStream(path)) {
             header = file.readNBytes(HEADER);
+            file.skip(part == null ? 0 : part.offset());
             for (long at = 0; at < events.length; at += PIECE) {
                 file.readNBytes(events, (int) at, (int) Math.min(PIECE, events.length - at));
             }
         } catch (IOException cause) {
             throw failureOfRead(path, cause);
         }
-        if (!Arrays.equals(header, headerOf(span, events))) {
+        if (part == null ? !Arrays.equals(header, headerOf(span, events)) : !part.matches(events)) {
             throw damaged(path);
         }
         return events;
@@ -212,11 +300,19 @@ final class EventFiles implements EventStore {
     }
 
     @Override
-    public void delete(Span span) throws IOException {
+    public void delete(Span listed) throws IOException {
+        EventFilePart part = parts.get(listed);
+        if (part != null && !part.isLast()) {
+            parts.remove(listed);
+            return;
+        }
+        // With its last part, a long file is either purged or no longer trusted.
+        Span span = part == null ? listed : part.file();
         if (files.contains(span)) {
             unsynced.remove(span);
             folder.disk().delete(fileOf(span));
             files.remove(span);
+            parts.values().removeIf(other -> other.file().equals(span));
             areNamesUnsynced = true;
         }
     }
@@ -228,12 +324,12 @@ final class EventFiles implements EventStore {
 
     /** As {@link SnapshotFiles#scrub}. */
     void scrub(IntConsumer pace) {
-        for (Span span : list()) {
+        for (Span span : List.copyOf(files)) {
             try {
                 scrub(span, pace);
             } catch (IOException failure) {
                 if (failureOfRead(fileOf(span), failure) instanceof DamagedSnapshotException damage) {
-                    damageListener.accept(span, damage);
+                    reportDamage(span, damage);
                 }
             }
         }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EventStore;
+import io.balsa.spi.EventStore.Place;
 import io.balsa.spi.EventStore.Span;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +41,13 @@ class EventFilesTest {
 
     @Test
     void filesOfAnyLengthOutliveTheProcess() throws IOException {
-        List<Span> spans = List.of(new Span(1, 2, 0), SHORT, new Span(10, 10, 700_001));
+        Span divided = new Span(new Place(11, 0), new Place(11, 70), 50);
+        List<Span> spans = List.of(
+                new Span(1, 2, 0),
+                SHORT,
+                new Span(10, 10, 700_001),
+                divided,
+                new Span(divided.to(), Place.before(12), 0));
         try (SnapshotFiles store = SnapshotFiles.open(directory)) {
             for (Span span : spans) {
                 store.events().write(span, Arrays.copyOf(bytes(span.length()), span.length() + 5));
@@ -56,7 +65,72 @@ class EventFilesTest {
             }
             store.events().delete(SHORT);
             assertThat(shortFile()).doesNotExist();
-            assertThat(store.events().list()).hasSize(2);
+            assertThat(store.events().list()).hasSize(4);
+        }
+    }
+
+    /** As 0.10.0 has stored one command's 5,000 events. @return its bytes */
+    private byte[] storeLongFile() throws IOException {
+        ByteBuffer events = ByteBuffer.allocate(5_000 * 1_036).order(ByteOrder.LITTLE_ENDIAN);
+        for (int number = 1; number <= 5_000; number++) {
+            events.putLong(7)
+                    .putInt(number)
+                    .putInt(7)
+                    .putInt(1_000)
+                    .putLong(1)
+                    .putLong(0)
+                    .put(bytes(1_000));
+        }
+        try (SnapshotFiles store = SnapshotFiles.open(directory)) {
+            store.events().write(new Span(5, 8, events.capacity()), events.array());
+        }
+        return events.array();
+    }
+
+    private Path longFile() {
+        return directory.resolve("snapshots/0000000000000000005-8-5180000.events");
+    }
+
+    @Test
+    void aLongFileIsReadInPartsAndGoesWithItsLast() throws IOException {
+        byte[] events = storeLongFile();
+
+        try (SnapshotFiles store = SnapshotFiles.open(directory)) {
+            List<Span> parts = store.events().list().stream().sorted().toList();
+            ByteArrayOutputStream read = new ByteArrayOutputStream();
+            Place from = Place.before(5);
+            for (Span part : parts) {
+                assertThat(part.from()).isEqualTo(from);
+                assertThat(part.length()).isLessThan(1 << 20);
+                read.write(store.events().read(part));
+                from = part.to();
+                assertThat(from).isIn(new Place(7, read.size() / 1_036), Place.before(9));
+                store.events().delete(part);
+            }
+            assertThat(from).isEqualTo(Place.before(9));
+            assertThat(read.toByteArray()).isEqualTo(events);
+            assertThat(longFile()).doesNotExist();
+        }
+    }
+
+    @Test
+    void damageOfALongFileIsFoundInItsPartAndAtTheNextStart() throws IOException {
+        storeLongFile();
+        try (SnapshotFiles store = SnapshotFiles.open(directory)) {
+            List<Span> parts = store.events().list().stream().sorted().toList();
+            List<Span> reported = new ArrayList<>();
+            store.events().onDamage((span, _) -> reported.add(span));
+            byte[] whole = Files.readAllBytes(longFile());
+            whole[whole.length - 1]++;
+            Files.write(longFile(), whole);
+
+            store.scrub(_ -> {});
+
+            assertThat(reported).containsExactlyInAnyOrderElementsOf(parts);
+            assertThatThrownBy(() -> store.events().read(parts.getLast())).isInstanceOf(DamagedSnapshotException.class);
+        }
+        try (SnapshotFiles store = SnapshotFiles.open(directory)) {
+            assertThat(store.events().list()).isEmpty();
         }
     }
 

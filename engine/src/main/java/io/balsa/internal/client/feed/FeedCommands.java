@@ -46,6 +46,10 @@ final class FeedCommands implements Command {
     /** Among the events of its index, from 1; 0 on a command. */
     private int eventNumber;
 
+    private int lastEventNumber;
+    /** In the mode {@code EVENTS}: how many events of the page's first index the earlier pages had. */
+    private int earlierEvents;
+
     private long eventIndex;
     private int eventAt;
     private int nextEventAt;
@@ -70,6 +74,8 @@ final class FeedCommands implements Command {
         page = answer.page();
         end = length;
         endIndex = answer.next;
+        earlierEvents = answer.fromEvents > 0 && eventIndex == answer.from ? lastEventNumber : 0;
+        eventIndex = earlierEvents > 0 ? eventIndex : 0;
         return true;
     }
 
@@ -152,6 +158,7 @@ final class FeedCommands implements Command {
     private void nextEvent() {
         eventIndex = nextEventIndex();
         eventNumber = eventHeader == 0 ? eventNumber + 1 : StoredEvent.number(page, nextEventAt);
+        lastEventNumber = eventNumber;
         eventAt = nextEventAt + eventHeader;
         nextEventAt = FeedEvent.after(page, eventAt, eventsEnd);
     }
@@ -171,7 +178,7 @@ final class FeedCommands implements Command {
             rejectionsAt = entry.offset();
             rejectionsEnd = rejectionsAt + entry.length() / Integer.BYTES * Integer.BYTES;
         } else if (isEvents(entry)) {
-            eventNumber = 0;
+            eventNumber = entry.index() == eventIndex ? earlierEvents : 0;
             nextEventAt = entry.offset();
             eventsEnd = nextEventAt + entry.length();
         }

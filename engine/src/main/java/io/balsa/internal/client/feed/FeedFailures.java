@@ -37,9 +37,6 @@ final class FeedFailures {
     }
 
     private static String denial(FeedFetch answer) {
-        if (answer.isModeUnknown) {
-            return "the member runs a release before Balsa 0.10.0, which has no topics; upgrade it, and poll again";
-        }
         return answer.mode == FeedMode.TOPICS && answer.wantedSnapshot == FeedFetch.COMMANDS
                 ? "the state machine does not allow this client all of its topics; see StateMachine.allowsTopic, or"
                         + " use "

@@ -8,7 +8,6 @@ import io.balsa.codec.FeedRequestDecoder;
 import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.codec.FeedStatus;
 import io.balsa.internal.membership.HistoryId;
-import io.balsa.internal.wire.Features;
 import io.balsa.internal.wire.FeedModes;
 import io.balsa.internal.wire.Topics;
 import io.balsa.spi.Plausible;
@@ -46,6 +45,10 @@ public final class FeedFetch {
     public Topics topics = Topics.NONE;
     /** The first index wanted, or the offset in a snapshot's state. */
     public long from;
+    /** The number of the last event of {@link #from} that the reader has had; 0 for none. */
+    public int fromEvents;
+    /** False for a reader of 0.10.0, whose pages must end with an index. */
+    public boolean mayEndInsideIndex = true;
     /** The entry that the reader has seen last: the one before {@link #from}, or that one itself if it has had some of its events. */
     public long previousIndex;
     /** Term of that entry; 0 if the reader does not know it. */
@@ -68,9 +71,11 @@ public final class FeedFetch {
     public FeedStatus status = FeedStatus.NULL_VAL;
     /** Where the next request begins. Of a gap: the lowest index that can be read. */
     public long next;
-    /** Of the entry before {@link #next}, or of the snapshot. */
+    /** {@link #fromEvents} of the next request. If it is not 0, the page has only events of its first index. */
+    public int nextEvents;
+    /** Of the entry that {@link #previousIndex} of the next request names, or of the snapshot. */
     public long term;
-    /** Of the entry before {@link #next}; 0 if it is not known. */
+    /** Of that entry; 0 if it is not known. */
     public long timeMs;
 
     public long history;
@@ -78,8 +83,6 @@ public final class FeedFetch {
     public long snapshotId;
     /** Whether a member that served or relayed it is in a dispute. */
     public boolean isDisputed;
-    /** Whether it is {@code DENIED} because the member is too old for the mode. */
-    boolean isModeUnknown;
     /** The member that sent it to a client; 0 if that is not known. */
     public int sourceId;
 
@@ -101,13 +104,13 @@ public final class FeedFetch {
     public void clear() {
         status = FeedStatus.NULL_VAL;
         next = from;
+        nextEvents = fromEvents;
         term = 0;
         timeMs = 0;
         history = 0;
         snapshotIndex = 0;
         snapshotId = 0;
         isDisputed = false;
-        isModeUnknown = false;
         sourceId = 0;
         length = 0;
         announcedLength = -1;
@@ -117,6 +120,16 @@ public final class FeedFetch {
     /** Whether the answer is a page, and no refusal. */
     boolean hasContent() {
         return status == FeedStatus.COMMANDS || status == FeedStatus.SNAPSHOT;
+    }
+
+    /** The last entry of which a page of commands has a part. */
+    public long lastIndex() {
+        return nextEvents == 0 ? next - 1 : next;
+    }
+
+    /** One number for a place, which differs between the pages of a window. */
+    public static long position(long index, int events) {
+        return index + ((long) Math.max(0, events) << Integer.SIZE);
     }
 
     /** Whether the reader's next request follows from this answer. */
@@ -131,7 +144,8 @@ public final class FeedFetch {
         mode = answer.mode;
         topics = answer.topics;
         from = answer.next;
-        previousIndex = from - 1;
+        fromEvents = answer.nextEvents;
+        previousIndex = answer.lastIndex();
         previousTerm = isForCommands ? answer.term : 0;
         previousTimeMs = isForCommands ? answer.timeMs : 0;
         owner = answer.owner;
@@ -144,6 +158,7 @@ public final class FeedFetch {
 
     boolean isSameRequest(FeedFetch other) {
         return from == other.from
+                && fromEvents == other.fromEvents
                 && mode == other.mode
                 && topics.equals(other.topics)
                 && previousIndex == other.previousIndex
@@ -159,6 +174,7 @@ public final class FeedFetch {
     void takeAnswer(FeedFetch other) {
         status = other.status;
         next = other.next;
+        nextEvents = other.nextEvents;
         term = other.term;
         timeMs = other.timeMs;
         history = other.history;
@@ -238,6 +254,7 @@ public final class FeedFetch {
                 .historyId(knownHistory)
                 .snapshotIndex(wantedSnapshot)
                 .snapshotId(wantedSnapshotId)
+                .fromEvents(mayEndInsideIndex ? fromEvents : FeedRequestEncoder.fromEventsNullValue())
                 .putTopics(topics.encoded(), 0, topics.encoded().length);
     }
 
@@ -245,6 +262,8 @@ public final class FeedFetch {
         reader = request.reader();
         mode = FeedModes.of(request.modeRaw());
         from = request.fromIndex();
+        fromEvents = FeedModes.hasEvents(mode) ? Math.max(0, request.fromEvents()) : 0;
+        mayEndInsideIndex = request.fromEvents() >= 0;
         previousIndex = request.previousIndex() == from ? from : from - 1;
         previousTerm = request.previousTerm();
         previousTimeMs = Math.max(0, request.previousTimeMs());
@@ -259,7 +278,9 @@ public final class FeedFetch {
     }
 
     public boolean isSameRequest(FeedRequestDecoder request) {
-        return from == request.fromIndex() && isOfSameContent(request);
+        return from == request.fromIndex()
+                && fromEvents == Math.max(0, request.fromEvents())
+                && isOfSameContent(request);
     }
 
     /** Whether that asks for the same log or snapshot in the same form, at whatever position. */
@@ -284,18 +305,13 @@ public final class FeedFetch {
                 .pageOffset(offset)
                 .status(status)
                 .isDisputed(isDisputed ? BooleanType.TRUE : BooleanType.FALSE)
+                .fromEvents(fromEvents)
+                .nextEvents(nextEvents)
                 .putBytes(page, offset, count);
     }
 
     /** Takes a part of an answer. @return false if it is ignored, because it neither begins an answer to this request nor continues one */
     public boolean readPart(FeedPageDecoder part) {
-        if (FeedModes.hasStoredEvents(mode) && part.actingVersion() < Features.TOPICS && part.fromIndex() == from) {
-            clear();
-            status = FeedStatus.DENIED;
-            isModeUnknown = true;
-            announcedLength = 0;
-            return true;
-        }
         int count = part.bytesLength();
         if (!answersRequest(part) || part.pageOffset() < 0 || count > (long) part.pageLength() - part.pageOffset()) {
             return false;
@@ -303,6 +319,7 @@ public final class FeedFetch {
         if (part.pageOffset() == 0) {
             status = part.status();
             next = part.nextIndex();
+            nextEvents = Math.max(0, part.nextEvents());
             term = part.term();
             timeMs = Math.max(0, part.timeMs());
             history = part.historyId();
@@ -314,6 +331,7 @@ public final class FeedFetch {
         } else if (part.pageOffset() != length
                 || part.pageLength() != announcedLength
                 || part.nextIndex() != next
+                || Math.max(0, part.nextEvents()) != nextEvents
                 || part.historyId() != history
                 || part.snapshotId() != snapshotId) {
             return false;
@@ -328,7 +346,9 @@ public final class FeedFetch {
     }
 
     private boolean answersRequest(FeedPageDecoder part) {
-        if (FeedModes.of(part.modeRaw()) != mode) {
+        // A member of 0.10.0 begins with the whole index. Events with numbers can be skipped by the reader.
+        int echoed = part.fromEvents() >= 0 ? part.fromEvents() : FeedModes.hasStoredEvents(mode) ? fromEvents : 0;
+        if (FeedModes.of(part.modeRaw()) != mode || echoed != fromEvents) {
             return false;
         }
         int code = part.statusRaw();
@@ -338,7 +358,9 @@ public final class FeedFetch {
         return switch (part.status()) {
             case COMMANDS, GAP ->
                 wantedSnapshot == COMMANDS
-                        && part.nextIndex() > Math.max(0, from)
+                        && (part.nextEvents() > 0
+                                ? part.nextIndex() == from && part.nextEvents() > fromEvents
+                                : part.nextIndex() > Math.max(0, from))
                         && Plausible.isCount(part.nextIndex());
             case SNAPSHOT ->
                 wantedSnapshot == NEWEST_SNAPSHOT

@@ -53,6 +53,9 @@ final class FeedReader implements CommandFeed, LogFeed {
     /** Whether {@link #commands} stands on one that has not been delivered, because the handler threw. */
     private boolean isOnCommand;
 
+    /** Whether the last page has ended inside an index, at the event that {@link #pageEnd} names. */
+    private boolean isInsideIndex;
+
     private boolean isInHandler;
     private boolean isCursorLeft;
     /** After the last command whose handler has returned. */
@@ -277,7 +280,8 @@ final class FeedReader implements CommandFeed, LogFeed {
         }
         fetching = delivering;
         delivering = answer;
-        pageEnd.set(answer.next, answer.term, answer.timeMs);
+        pageEnd.set(answer.next, answer.term, answer.timeMs, answer.nextEvents);
+        isInsideIndex = answer.nextEvents > 0;
         rememberHistory(answer);
         if (mayFetch()) {
             fetchCommands();
@@ -333,6 +337,8 @@ final class FeedReader implements CommandFeed, LogFeed {
         request.mode = mode;
         request.topics = topics;
         request.from = from;
+        // A checkpoint of the mode EVENTS counts only the events of that mode, so the reader skips those itself.
+        request.fromEvents = isForCommands && (isInsideIndex || FeedModes.hasStoredEvents(mode)) ? pageEnd.events : 0;
         request.previousIndex = isForCommands && pageEnd.events > 0 ? from : from - 1;
         request.previousTerm = isForCommands ? pageEnd.term : 0;
         request.previousTimeMs = isForCommands ? pageEnd.timeMs : 0;
@@ -499,6 +505,7 @@ final class FeedReader implements CommandFeed, LogFeed {
         id = calls.newReader();
         commands.clear();
         isOnCommand = false;
+        isInsideIndex = false;
         pageEnd.set(position);
     }
 

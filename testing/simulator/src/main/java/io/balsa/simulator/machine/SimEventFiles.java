@@ -5,7 +5,6 @@ import io.balsa.spi.EventStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,14 +16,10 @@ import java.util.stream.Stream;
 
 /** The files of one replica's events on a simulated disk. A power cut may lose or tear what was written since the last sync, and undo deletions. */
 public final class SimEventFiles implements EventStore {
-    private static final Comparator<Span> ORDER = Comparator.comparingLong(Span::firstIndex)
-            .thenComparingLong(Span::lastIndex)
-            .thenComparingInt(Span::length);
-
     /** As a process finds them. */
-    private final TreeMap<Span, Content> files = new TreeMap<>(ORDER);
+    private final TreeMap<Span, Content> files = new TreeMap<>();
     /** As of the last sync. */
-    private final TreeMap<Span, Content> durable = new TreeMap<>(ORDER);
+    private final TreeMap<Span, Content> durable = new TreeMap<>();
 
     private final Chance chance;
     private final Step step;
