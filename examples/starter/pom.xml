@@ -8,7 +8,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <balsa.version>0.10.0</balsa.version>
+    <balsa.version>0.11.0</balsa.version>
     <main.class>CounterNode</main.class>
   </properties>
 

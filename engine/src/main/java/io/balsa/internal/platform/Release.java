@@ -6,6 +6,6 @@ public final class Release {
 
     /** ShadedJarTest compares it with the version of the build. */
     public static String name() {
-        return "0.10.0";
+        return "0.11.0";
     }
 }

@@ -2,7 +2,7 @@ package io.balsa.internal.statemachine;
 
 /**
  * The versions from which replicas apply a log by other rules, or store more in a snapshot. The log says where each begins, so every stored log
- * is replayed with the results that it had. A leader writes only by the latest rules, except for those of version 19.
+ * is replayed with the results that it had. A leader writes only by the latest rules, except for those of version 20.
  */
 public final class RuleVersions {
     /** The state machine hears of sessions, and they have timeouts. */

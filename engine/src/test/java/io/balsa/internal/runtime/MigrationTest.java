@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule 80: a leader raises an older log to the version of 0.9.0 before it writes anything else. */
+/** Rule 80: a leader raises an older log to the version of 0.10.0 before it writes anything else. */
 class MigrationTest {
     private static final int WAIT_MS = 2_000;
     private static final Duration LONG = Duration.ofSeconds(10);
@@ -69,7 +69,7 @@ class MigrationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 7, 15, 16, 17})
+    @ValueSource(ints = {1, 7, 15, 16, 17, 18})
     void itNeedsNeitherTheWaitNorAnAbsentMemberButTheNextVersionDoes(int version) {
         begin(version);
         old.upgrade(1, 2);

@@ -22,7 +22,7 @@ final class Examination implements Runnable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int REPORTED_LINES = 8;
     /** A leader raises any earlier cluster version to this at once. */
-    private static final int OLDEST_VERSION = 18;
+    private static final int OLDEST_VERSION = 19;
 
     enum Question {
         JOURNALS,

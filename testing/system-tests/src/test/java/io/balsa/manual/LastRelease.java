@@ -3,7 +3,6 @@ package io.balsa.manual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cli.process.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -23,8 +22,13 @@ final class LastRelease {
         List<String> sources = new ArrayList<>(manual.examples());
         sources.addAll(excerpts(manual));
         for (String file : manual.files("", ".java")) {
-            // The one edit: four tests of the examples borrowed this helper, which is no API and on no page.
-            sources.add(manual.read(file).replace("io.balsa.server.cluster.FreePorts", FreePorts.class.getName()));
+            // The one edit, which is a step in the changelog: a test of the order book calls a constructor that is
+            // gone.
+            sources.add(
+                    manual.read(file)
+                            .replace(
+                                    "new SessionConfig(10_000_000_000L, 1024, 1 << 20, 64 << 20",
+                                    "new SessionConfig(10_000_000_000L, 1024, 1 << 20, 64 << 20, SessionConfig.Messages.DEFAULT, 0"));
         }
         return sources;
     }

@@ -80,7 +80,7 @@ class LastReleaseProgramsTest {
         List<String> sources = new ArrayList<>(LastRelease.sources(manual));
         sources.addAll(List.of(TICKER_NODE, RUN_TESTS));
         classes = Javac.compile(shared.resolve("classes"), sources);
-        for (String resource : manual.files("examples/src/test/resources", "")) {
+        for (String resource : manual.files("examples/services/src/test/resources", "")) {
             Files.copy(
                     shared.resolve(resource), classes.resolve(Path.of(resource).getFileName()));
         }

@@ -27,7 +27,7 @@ class LastReleaseTest {
         Path classes = Javac.compile(folder.resolve("classes"), LastRelease.sources(manual));
 
         List<String> names = found(STATE_MACHINE, String.join("\n", manual.examples()));
-        assertThat(names).contains("Counter", "Locks", "SessionLock");
+        assertThat(names).contains("Counter", "Locks", "Till");
         try (var loader = new URLClassLoader(
                 new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
             for (String name : names) {

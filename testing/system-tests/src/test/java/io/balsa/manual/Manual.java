@@ -76,7 +76,8 @@ record Manual(Path root) {
                         "README.md",
                         "jvm.args",
                         "docs",
-                        "examples",
+                        "examples/services",
+                        "examples/starter",
                         "*/FencedLock.java")
                 .in(TODAY.root)
                 .run(0);

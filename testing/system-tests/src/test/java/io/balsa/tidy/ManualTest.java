@@ -21,7 +21,7 @@ class ManualTest {
 
     private static final Pattern FILE = Pattern.compile(
             "(docs|architecture|engine|journal|transport-aeron|simulator|typed|admin|cli|system-tests|visualizer|redis|server|examples|benchmarks)/[\\w./-]+"
-                + "|[a-z][\\w./-]*\\.(md|conf|xml|args|java|tla)");
+                    + "|[a-z][\\w./-]*\\.(md|conf|xml|args|java|tla)");
     private static final Pattern PAGE_PATH = Pattern.compile("(docs|architecture)/[\\w/-]+\\.md(#[\\w-]+)?");
     private static final Pattern CODE = Pattern.compile("([a-z]\\w*\\.)*[A-Z][A-Z0-9]*[a-z]\\w*([.#]\\w+)*");
     private static final Pattern PACKAGE = Pattern.compile("(io\\.balsa|internal(?=\\.))(\\.[a-z]\\w*)*");
@@ -42,27 +42,43 @@ class ManualTest {
 
     /** The pages and headings that the messages, alerts and sample files of the last release name. Its nodes still print them. */
     private static final String RELEASED = """
+        backup.md
         backup.md#timers-after-a-restore
+        configuration.md
+        configuration.md#changing-a-setting
         develop/calls.md#slow-queries
-        develop/embedding.md#starting-your-own-project
+        develop/embedding.md
+        develop/messages.md#delivery-guarantees
         develop/releasing.md
+        develop/releasing.md#a-replay-that-differs
+        develop/releasing.md#changing-types
         develop/sessions.md
+        develop/state-machine.md#timers-under-load
         develop/typed-state.md
         divergence.md
         full-disk.md
-        hosts/operating-hosts.md
-        installing.md
+        guarantees.md
+        membership.md
         metrics.md
         operating.md
+        operating.md#reset-the-cluster-time
+        operating.md#the-first-start
         performance.md
-        recovery.md#lost-data
+        recovery.md
+        recovery.md#drills
+        redis/redis.md
         repair.md
         replay.md
+        replay.md#an-auditor-that-differs
         security.md
+        sizing.md
         sizing.md#capacity-and-overload
-        start-time.md#warm-up
-        testing/simulator.md
+        standby.md
+        troubleshooting.md
         troubleshooting.md#slow-commits
+        tuning.md
+        tuning.md#settings-for-a-distance
+        tuning.md#warm-up
         upgrading.md
         """;
 
