@@ -119,15 +119,15 @@ record ConfigFile(Config values, String origin, Path directory, Config overrides
     /** Parses the main file or an included one. */
     private static Config parse(Path file, ConfigParseOptions options, Texts texts) {
         ConfigParseOptions own = options.setIncluder(new Includes(file, null, texts));
+        String text;
         try {
-            String text = SavedText.decode(Files.readAllBytes(file));
-            if (text.indexOf(0) >= 0) {
-                throw failure(file.toString(), "has zero bytes, as text in UTF-16 does; save it as UTF-8");
-            }
-            return parse(text, file.toString(), own.getSyntax() == null ? own.setSyntax(syntax(file)) : own, texts);
+            text = SavedText.decode(Files.readAllBytes(file));
+        } catch (IllegalArgumentException e) {
+            throw failure(file.toString(), String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw failure(file.toString(), "cannot be read; give this user permission to read it (" + e + ")");
         }
+        return parse(text, file.toString(), own.getSyntax() == null ? own.setSyntax(syntax(file)) : own, texts);
     }
 
     static ConfigFile text(String hocon, String origin) {

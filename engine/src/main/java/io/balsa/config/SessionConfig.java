@@ -78,11 +78,6 @@ public record SessionConfig(
         }
     }
 
-    /** With the defaults for messages and for the results of all sessions. */
-    public SessionConfig(long timeoutNs, int maxOpen, int maxCommands, long maxResultBytes) {
-        this(timeoutNs, maxOpen, maxCommands, maxResultBytes, DEFAULT.messages, DEFAULT.maxTotalResultBytes);
-    }
-
     /** @throws IllegalArgumentException if the values are invalid; the message has a line for each error */
     public SessionConfig {
         new Rules("balsa.sessions")

@@ -159,7 +159,7 @@ public final class OwnIncarnation {
             return Verdict.KNOWN;
         }
         Verdict verdict = Incarnation.of(meant).compare(life.number(), life.origin());
-        // A member of an earlier release tells no directory.
+        // A member may know a life without its origin, from stored data or a journal that keeps no notes.
         return verdict == Verdict.OLDER && isEmpty ? Verdict.OTHER_DIRECTORY : verdict;
     }
 

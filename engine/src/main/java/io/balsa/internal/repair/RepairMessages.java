@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Asks other members for entries, and answers them. Any member answers, whatever its role, and also while it is damaged itself.
  *
  * <p>A request for more bytes than one reply carries gets consecutive replies. A request for the first index of one of those acknowledges the ones
- * before it, and moves the window. Any other request starts over. Releases up to 0.6.0 send one reply for each request.
+ * before it, and moves the window. Any other request starts over.
  */
 final class RepairMessages {
     /** Ranges in one reply. The last one stands for all that follow. */

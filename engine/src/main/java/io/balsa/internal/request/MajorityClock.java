@@ -234,7 +234,7 @@ final class MajorityClock {
         }
     }
 
-    /** Members of earlier releases never report, so a leader does not wait for them. */
+    /** Whether a majority has reported, but not lately. Before its first reports a leader has no agreed time to keep. */
     private boolean hasOutlastedReports() {
         return isLeader
                 && quorum != null

@@ -81,10 +81,8 @@ final class SessionRequests {
         SessionEntryDecoder request =
                 new SessionEntryDecoder().wrap(entry, 0, TERMS_AT, SessionEntryDecoder.SCHEMA_VERSION);
         int raw = request.changeRaw();
-        // A client of 0.9.0 sends ORDER and STRICT for a session from before the migration of its log.
-        boolean isKnown = raw == SessionChange.STRICT.value()
-                || raw == SessionChange.HOLD.value()
-                || (raw >= SessionChange.OPEN.value() && raw <= SessionChange.ORDER.value());
+        boolean isKnown = raw == SessionChange.HOLD.value()
+                || (raw >= SessionChange.OPEN.value() && raw <= SessionChange.RESUME.value());
         if (!isKnown || request.command() > MAX_NUMBER) {
             return Reason.FAILED;
         }

@@ -72,8 +72,9 @@ public final class Pem {
     private record Encryption(String algorithm, int keyBits) {}
 
     public Pem(byte[] file) {
-        // PEM is ASCII, so a block that was appended in UTF-16 differs only by its zero bytes.
-        String text = SavedText.decode(file).replace("\0", "");
+        // A DER sequence with a long length, as PKCS#12 begins, is no text and has no blocks.
+        boolean isDer = file.length > 1 && file[0] == 0x30 && (file[1] & 0xfc) == 0x80;
+        String text = isDer ? "" : SavedText.decode(file);
         Matcher begin = BEGIN.matcher(text);
         int at = 0;
         while (begin.find(at)) {

@@ -11,12 +11,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bytes of a snapshot between the request and the disk. Decides what to ask for and when, and holds what has arrived.
  *
- * <p>Each complete piece is followed by one request, which names the start of the next piece and the length of the window. Releases up to 0.6.0
- * answer it with one piece, so the same requests work with them. Chunks count only in order. After a loss, the rest of the present piece is asked
- * for again, which makes the source go back. Loop thread.
+ * <p>Each complete piece is followed by one request, which names the start of the next piece and the length of the window.
+ * Chunks count only in order. After a loss, the rest of the present piece is asked for again, which makes the source go back. Loop thread.
  */
 final class IncomingPieces {
-    /** What a source reads at once, and holds for a member. Releases up to 0.6.0 ask for no more, and send no more for one request. */
+    /** What a source reads at once, and holds for a member. */
     static final int PIECE_BYTES = 256 * 1024;
 
     /** The wait for a chunk grows to so many times its first length. */

@@ -48,8 +48,8 @@ public record CursorRequest(
         MISSING,
         BEYOND_LOG,
         TOO_MANY,
+        /** Never sent. It keeps its place, as does the next. */
         EARLIER_RELEASE,
-        /** Like {@link #EARLIER_RELEASE}, only from a leader of 0.9.0 whose log is not migrated. */
         MEMBER_NOT_HEARD,
         /** The cursor has another owner. The index of the entry by which that took it follows. */
         OTHER_OWNER,

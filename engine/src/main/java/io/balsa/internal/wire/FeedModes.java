@@ -20,7 +20,7 @@ public final class FeedModes {
         return mode != FeedMode.COMMANDS && mode != FeedMode.LOG;
     }
 
-    /** Whether its events are {@link StoredEvent}s. Members of 0.9.0 lack these modes. */
+    /** Whether its events are {@link StoredEvent}s. */
     public static boolean hasStoredEvents(FeedMode mode) {
         return hasEvents(mode) && mode != FeedMode.EVENTS;
     }

@@ -73,7 +73,7 @@ final class SenderFixture implements FrameSink {
     }
 
     SenderFixture openSession(long id) {
-        grant(askForSession(), id, true);
+        grant(askForSession(), id);
         return this;
     }
 
@@ -92,7 +92,7 @@ final class SenderFixture implements FrameSink {
     }
 
     /** Answers a request to open or resume a session. */
-    void grant(Sent request, long id, boolean isStrict) {
+    void grant(Sent request, long id) {
         UnsafeBuffer reply = new UnsafeBuffer(new byte[SessionReplyEncoder.BLOCK_LENGTH]);
         new SessionReplyEncoder()
                 .wrap(reply, 0)
@@ -100,8 +100,7 @@ final class SenderFixture implements FrameSink {
                 .idleMs(60_000)
                 .ordered(BooleanType.TRUE)
                 .strict(BooleanType.TRUE);
-        int length =
-                isStrict ? SessionReplyEncoder.ownCheckEncodingOffset() : SessionReplyEncoder.strictEncodingOffset();
+        int length = SessionReplyEncoder.ownCheckEncodingOffset();
         reply(request, ReplyStatus.APPLIED, id, 0, new UnsafeBuffer(reply, 0, length));
     }
 

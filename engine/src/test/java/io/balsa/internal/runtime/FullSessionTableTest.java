@@ -25,7 +25,8 @@ class FullSessionTableTest {
 
     /** Returns the first client. */
     private Remote start(int maxOpen) {
-        nodes.sessionConfig = new SessionConfig(Duration.ofHours(1).toNanos(), maxOpen, 1 << 20, 1 << 20);
+        nodes.sessionConfig = new SessionConfig(
+                Duration.ofHours(1).toNanos(), maxOpen, 1 << 20, 1 << 20, SessionConfig.Messages.DEFAULT, 0);
         nodes.hearsSessions = false;
         cluster.restartAll();
         nodes.leader();

@@ -47,7 +47,8 @@ class OrderTransitionsTest {
     void aLateRefusalInAnExpiredSessionDoesNotRepeatACommandWithoutASession() throws Exception {
         var caller = new CallMethods(cluster.client().calls);
         cluster.await(caller.submit(Adder.add(0)));
-        nodes.sessionConfig = new SessionConfig(Duration.ofHours(1).toNanos(), 0, 1 << 20, 1 << 20);
+        nodes.sessionConfig = new SessionConfig(
+                Duration.ofHours(1).toNanos(), 0, 1 << 20, 1 << 20, SessionConfig.Messages.DEFAULT, 0);
         cluster.restartAll();
         Node leader = nodes.leader();
         cluster.await(caller.submit(Adder.add(0)));

@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Outcome;
+import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
 import io.balsa.codec.SessionEntryEncoder;
 import io.balsa.codec.SessionTermsEncoder;
@@ -40,16 +41,15 @@ class OrderUpgradeTest {
         assertThat(nodes.leader().adder.added).containsExactly(2L, 1L, 3L);
     }
 
-    /** A client of 0.9.0 sends these for a session that it has opened before the migration. */
     @ParameterizedTest
     @EnumSource(names = {"ORDER", "STRICT"})
-    void aLeaderStillGrantsTheRequestsForAHigherOrder(SessionChange change) {
+    void onlyAStoredLogHasTheEntriesForAHigherOrder(SessionChange change) {
         UnsafeBuffer request =
                 new UnsafeBuffer(new byte[SessionEntryEncoder.BLOCK_LENGTH + SessionTermsEncoder.BLOCK_LENGTH]);
         new SessionEntryEncoder().wrap(request, 0).session(session).change(change);
 
         Outcome outcome = cluster.await(cluster.client().calls.call(CallForms.SESSION, request, 0, request.capacity()));
 
-        assertThat(outcome.isApplied()).isTrue();
+        assertThat(outcome).isEqualTo(new Outcome.NotAppended(Reason.FAILED));
     }
 }

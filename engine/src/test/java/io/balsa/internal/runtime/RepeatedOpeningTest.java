@@ -117,7 +117,8 @@ class RepeatedOpeningTest {
     @Test
     void theClientThatTookTheLastFreeSessionGetsIt() {
         SessionConfig usual = SessionConfig.DEFAULT;
-        nodes.sessionConfig = new SessionConfig(usual.timeoutNs(), 1, usual.maxCommands(), usual.maxResultBytes());
+        nodes.sessionConfig = new SessionConfig(
+                usual.timeoutNs(), 1, usual.maxCommands(), usual.maxResultBytes(), SessionConfig.Messages.DEFAULT, 0);
         cluster.restartAll();
         nodes.leader();
         Remote client = cluster.client();

@@ -173,7 +173,8 @@ class SessionExpiryTest {
 
     @Test
     void keptOutcomesAgeByTheTimeThatHasPassed() {
-        nodes.sessionConfig = new SessionConfig(Duration.ofSeconds(2).toNanos(), 16, 1024, 1 << 16);
+        nodes.sessionConfig = new SessionConfig(
+                Duration.ofSeconds(2).toNanos(), 16, 1024, 1 << 16, SessionConfig.Messages.DEFAULT, 0);
         cluster.restartAll();
         Remote client = cluster.keptAlive();
         CommandId first = submitReserved(client);

@@ -24,7 +24,10 @@ class SharedSessionTest extends OrderFixture {
     private static final Duration PROMPTLY = Duration.ofMillis(200);
 
     SharedSessionTest(boolean isRemote) {
-        super(isRemote, new SessionConfig(Duration.ofHours(1).toNanos(), 16, MAX_COMMANDS, 1 << 16));
+        super(
+                isRemote,
+                new SessionConfig(
+                        Duration.ofHours(1).toNanos(), 16, MAX_COMMANDS, 1 << 16, SessionConfig.Messages.DEFAULT, 0));
     }
 
     private void assertAStreamGoesOn() {

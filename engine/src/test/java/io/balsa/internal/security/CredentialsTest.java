@@ -81,14 +81,22 @@ class CredentialsTest {
         assertThat(call(authority.client("app", READ)).atClient()).contains("of cluster c");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
-    void anAppendedAuthorityInAnotherEncodingLoads(String charset) throws IOException {
+    @Test
+    void anAppendedAuthorityWithAByteOrderMarkLoads() throws IOException {
         String other =
                 Files.readString(new TestCertificates(directory, "c").member(2).authorities());
-        Files.write(own.authorities(), saved(other, charset), StandardOpenOption.APPEND);
+        Files.write(own.authorities(), saved(other, "UTF-8"), StandardOpenOption.APPEND);
 
         assertThat(Credentials.load(own.config("require")).authorities()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE"})
+    void anAppendedAuthorityInAWiderEncodingIsNotSkipped(String charset) throws IOException {
+        Files.write(own.authorities(), saved(Files.readString(own.authorities()), charset), StandardOpenOption.APPEND);
+
+        assertThatThrownBy(() -> Credentials.load(own.config("require")))
+                .hasMessageContainingAll("balsa.security.authorities", "save it as UTF-8");
     }
 
     @ParameterizedTest

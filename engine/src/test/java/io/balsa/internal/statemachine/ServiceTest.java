@@ -132,7 +132,7 @@ class ServiceTest {
     /** It may have sent more than the leader takes, and then it is in doubt about all of them. */
     @Test
     void aClientCanAskAboutEveryCommandThatItMayHaveSent() {
-        SessionConfig few = new SessionConfig(1_000_000_000L, 1, 1024, 1 << 16);
+        SessionConfig few = new SessionConfig(1_000_000_000L, 1, 1024, 1 << 16, SessionConfig.Messages.DEFAULT, 0);
         Service strict = Service.of(new Alarms(), few);
         long session = new LogFixture(strict).openSession();
         assertThat(strict.limits().maySettle(session, 100_000)).isTrue();
@@ -143,7 +143,8 @@ class ServiceTest {
     /** Were it split and sent again instead, a later batch could overtake it. */
     @Test
     void aBatchThatEndsBeyondTheLimitIsRefusedWholeUnlessItIsTheOldest() {
-        Service strict = Service.of(new Alarms(), new SessionConfig(1_000_000_000L, 1, 1024, 1 << 16));
+        Service strict = Service.of(
+                new Alarms(), new SessionConfig(1_000_000_000L, 1, 1024, 1 << 16, SessionConfig.Messages.DEFAULT, 0));
         long session = new LogFixture(strict).openSession();
         assertThat(strict.limits().takes(session, CommandNumber.pack(101, 1), 925))
                 .isTrue();
@@ -158,7 +159,8 @@ class ServiceTest {
     void aSessionWithTooManyResultsTakesWhatMakesRoom() {
         Alarms wordy = new Alarms();
         wordy.resultLength = 10;
-        Service strict = Service.of(wordy, new SessionConfig(1_000_000_000L, 1, 1024, 15));
+        Service strict =
+                Service.of(wordy, new SessionConfig(1_000_000_000L, 1, 1024, 15, SessionConfig.Messages.DEFAULT, 0));
         LogFixture entries = new LogFixture(strict);
         long session = entries.openSession();
         entries.applyOnce(session, 2, 1, "");

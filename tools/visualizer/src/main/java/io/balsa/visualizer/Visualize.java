@@ -117,6 +117,8 @@ public final class Visualize {
             return SavedText.decode(Files.readAllBytes(file));
         } catch (IOException failure) {
             throw new IllegalArgumentException("--scenario: cannot read " + file, failure);
+        } catch (IllegalArgumentException failure) {
+            throw new IllegalArgumentException("--scenario: " + file + " " + failure.getMessage(), failure);
         }
     }
 

@@ -143,11 +143,7 @@ public final class FeedCalls {
     /** As {@link LogFeed#replayRecord}. */
     CompletableFuture<byte[]> replayRecord() {
         CursorRequest request = new CursorRequest(CursorChange.REPLAY_RECORD, "", 0);
-        return send(request.encode(), calls.defaultTimeoutNs())
-                .thenApply(
-                        outcome -> outcome instanceof Outcome.NotAppended refused && refused.reason() == Reason.FAILED
-                                ? new byte[0] // a leader of 0.9.0 does not know the request
-                                : read(request, outcome, FeedCalls::readRest));
+        return call(request, calls.defaultTimeoutNs(), FeedCalls::readRest);
     }
 
     private static byte[] readRest(ByteBuffer reply) {

@@ -62,7 +62,7 @@ public final class SeenLog {
         this.listener = listener;
     }
 
-    /** An earlier release reports a query or a message with the node's term, which can be above that of its entry. */
+    /** A frame without room for {@code lastTerm} reports a query or a message with the node's term, which can be above that of its entry. */
     void add(long seenIndex, long seenTerm, long nodeTerm) {
         if (isInDoubt() || !Plausible.isCount(seenIndex) || !Plausible.isCount(seenTerm)) {
             return;

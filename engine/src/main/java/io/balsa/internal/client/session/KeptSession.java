@@ -1,7 +1,6 @@
 package io.balsa.internal.client.session;
 
 import static io.balsa.internal.client.SessionCalls.encode;
-import static io.balsa.internal.client.session.SessionRequester.LONG_PAUSE_NS;
 import static io.balsa.internal.client.session.SessionRequester.PAUSE_NS;
 import static io.balsa.internal.client.session.SessionRequester.isDenial;
 
@@ -129,9 +128,6 @@ public final class KeptSession extends OwnSession implements SessionRequester.Re
         forgetLackOfRoom();
         if (change == SessionChange.KEEP_ALIVE) {
             onKeepAlive(reply.holder());
-        } else if ((change == SessionChange.BEGIN || reply.holder() == index)
-                && lacksStrictOrder(result, offset, length)) {
-            pauseNs = LONG_PAUSE_NS;
         } else if (change == SessionChange.BEGIN) {
             if (takeOpened(result, offset) instanceof SessionCalls.Name opened) {
                 heardBefore = heardBefore == -1 ? -1 : 0;

@@ -6,6 +6,7 @@ import static io.balsa.internal.client.session.SessionRequester.isDenial;
 
 import io.balsa.api.Reason;
 import io.balsa.codec.SessionChange;
+import io.balsa.codec.SessionReplyDecoder;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.SessionCalls;
 import org.agrona.DirectBuffer;
@@ -47,9 +48,8 @@ public final class OnDemandSession extends OwnSession implements SessionRequeste
     @Override
     public void onApplied(long correlationId, long index, DirectBuffer result, int offset, int length) {
         isOpening = false;
-        if (lacksStrictOrder(result, offset, length)) {
-            openAtNs = requester.nowNs + LONG_PAUSE_NS;
-        } else if (takeOpened(result, offset) instanceof SessionCalls.Name opened) {
+        if (length >= SessionReplyDecoder.orderedEncodingOffset()
+                && takeOpened(result, offset) instanceof SessionCalls.Name opened) {
             onOpened(opened.id(), opened);
         }
     }

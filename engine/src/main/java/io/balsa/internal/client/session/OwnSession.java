@@ -76,7 +76,6 @@ public abstract class OwnSession implements SessionCalls.OpenSession {
     private byte shortSessions;
 
     private boolean wasDenied;
-    private boolean hasWarnedOfOrder;
 
     /** @param process drawn by chance */
     OwnSession(PendingCalls calls, long process) {
@@ -192,25 +191,6 @@ public abstract class OwnSession implements SessionCalls.OpenSession {
         long holder =
                 reply.getLong(offset + SessionReplyDecoder.holderEncodingOffset(), SessionReplyDecoder.BYTE_ORDER);
         return holder == 0 ? null : new SessionCalls.Name(holder, calls.check());
-    }
-
-    /**
-     * Whether a reply gives a session in which the replicas would not enforce Rules 60, 71 and 72. A leader of 0.9.0 opens those in a log that
-     * was not migrated (Rule 80). That counts as a refusal.
-     */
-    final boolean lacksStrictOrder(DirectBuffer reply, int offset, int length) {
-        int strict = SessionReplyDecoder.strictEncodingOffset();
-        if (length > strict && reply.getByte(offset + strict) != 0) {
-            return false;
-        }
-        if (!hasWarnedOfOrder) {
-            hasWarnedOfOrder = true;
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "the cluster's version is too old for the sessions of this release, so commands wait: upgrade and"
-                            + " start every member (see docs/upgrading.md)");
-        }
-        return true;
     }
 
     final void setWithout(boolean value) {

@@ -552,9 +552,6 @@ public final class Catalogue implements StateMachine {
         out.writeInt(now.replicas());
         GroupSpec.writeIds(now.hosts(), out);
         GroupSpec.writeIds(now.candidates(), out);
-        // A client of 0.9.0 evacuates no host unless two more lists follow, of which the first is empty.
-        GroupSpec.writeIds(List.of(), out);
-        GroupSpec.writeIds(List.of(), out);
     }
 
     private static void write(Entry entry, DataOutput out) throws IOException {

@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes each received frame to its group, which validates it, mostly through its inbox. No frame creates a group. Shard thread. */
 final class HostRouter implements FrameReceiver {
-    /** A client of 0.9.0 sends this template beside each {@code StatusRequest}, and needs no answer to it. */
-    private static final int RETIRED_REPORT_REQUEST = 40;
-
     private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
 
     /** Holds the envelope and the fixed fields of any message. */
@@ -206,7 +203,7 @@ final class HostRouter implements FrameReceiver {
             dropped++;
         } else if (header.template() == LogEndsRequestDecoder.TEMPLATE_ID) {
             logEnds.onRequest(link, header, frame, length);
-        } else if (header.template() != RETIRED_REPORT_REQUEST) {
+        } else {
             fromClientToGroup(link, frame, offset, length);
         }
     }

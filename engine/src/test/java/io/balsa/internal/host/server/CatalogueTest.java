@@ -9,10 +9,8 @@ import io.balsa.api.Member;
 import io.balsa.api.MembershipChange;
 import io.balsa.api.Outcome;
 import io.balsa.api.StateSnapshot;
-import io.balsa.internal.client.CallForms;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
-import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.testing.MemoryNetwork;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,7 +18,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,21 +52,6 @@ class CatalogueTest {
         assertRefused(catalogue.replace(1, 2), "has a replica of group a already");
         assertThatThrownBy(() -> catalogue.delete("a b")).hasMessageContaining("use 1 to 255 letters");
         assertThat(hosts.await(catalogue.list())).containsExactly(first);
-    }
-
-    @Test
-    void theDefaultsEndWithTheTwoListsThatAClientOf090Reads() {
-        CallForms calls =
-                hosts.await(hosts.host(1).shard.handle(Catalogue.GROUP_ID)).calls();
-        byte[] answer = hosts.await(calls.call(CallForms.QUERY, new UnsafeBuffer(new byte[] {7 /* DEFAULTS */}), 0, 1))
-                .asBytes();
-
-        List<List<Integer>> lists = CatalogueCalls.decode(answer, in -> {
-            in.skipBytes(2 * Integer.BYTES);
-            return List.of(GroupSpec.readIds(in), GroupSpec.readIds(in), GroupSpec.readIds(in), GroupSpec.readIds(in));
-        });
-
-        assertThat(lists).startsWith(ALL).endsWith(List.of(), List.of());
     }
 
     private void assertRefused(CompletableFuture<?> call, String advice) {

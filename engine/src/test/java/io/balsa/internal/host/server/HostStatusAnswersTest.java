@@ -1,17 +1,13 @@
 package io.balsa.internal.host.server;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.server.TurnedHosts.Host;
-import io.balsa.internal.runtime.LoopView;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.internal.wire.StatusFrames;
 import io.balsa.metrics.NodeMetrics;
-import io.balsa.node.DropReason;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
@@ -31,28 +27,6 @@ class HostStatusAnswersTest {
         hosts.store(1).ofGroup(Catalogue.GROUP_ID).leaveFree(999);
 
         assertThat(statusOf(hosts, 1)).contains("kind:host", "disk_free:999", "disk_free_limit:1000");
-    }
-
-    @Test
-    void theRetiredRequestThatClientsOf090StillSendIsIgnored() {
-        TurnedHosts hosts = new TurnedHosts(1, "");
-        hosts.pass(1_000);
-        MemoryClientTransport client = hosts.network.client();
-        client.connect(MemoryNetwork.address(1));
-        hosts.until("the link", () -> client.poll((_, _, _) -> {}, 1) == 0 && client.isConnected());
-        LoopView catalogue = requireNonNull(hosts.host(1).shard.catalogueLoop());
-        UnsafeBuffer request = new UnsafeBuffer(new byte[Envelope.LENGTH]);
-        new Envelope(new NodeIdentity(catalogue.raft().envelope().clusterName(), Catalogue.GROUP_ID, 0), 0)
-                .write(request, 0, 40, 0);
-        new MessageHeaderEncoder().wrap(request, 0).version(18);
-        long dropped = catalogue.counters().get(DropReason.TEMPLATE);
-
-        assertThat(client.send(request, 0, request.capacity())).isTrue();
-        hosts.pass(100);
-
-        assertThat(client.poll((_, _, _) -> {}, 1)).isZero();
-        assertThat(catalogue.counters().get(DropReason.TEMPLATE)).isEqualTo(dropped);
-        assertThat(statusOf(hosts, 1)).contains("kind:host");
     }
 
     @Test

@@ -111,7 +111,8 @@ class OrderBookSimulationTest {
 
     @Test
     void aSilentTraderLosesOnlyItsHeldOrdersThoughTheLeaderChanged() {
-        SessionConfig tenSeconds = new SessionConfig(10_000_000_000L, 1024, 1 << 20, 64 << 20);
+        SessionConfig tenSeconds =
+                new SessionConfig(10_000_000_000L, 1024, 1 << 20, 64 << 20, SessionConfig.Messages.DEFAULT, 0);
         try (Simulation simulation =
                 new Simulation(1, OPTIONS.node(OPTIONS.node().sessions(tenSeconds)))) {
             SimClient silent = simulation.remoteClient();

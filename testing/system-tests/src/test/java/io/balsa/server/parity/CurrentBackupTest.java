@@ -58,7 +58,6 @@ class CurrentBackupTest {
         }
     }
 
-    /** As the directory of a member that runs 0.9.0. */
     @ParameterizedTest
     @EnumSource
     void aDirectoryThatDoesNotNameTheCertificateNeedsTheConfiguration(Kind kind) throws IOException {

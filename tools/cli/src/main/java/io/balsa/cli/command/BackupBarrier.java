@@ -4,7 +4,6 @@ import io.balsa.RaftClient;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.Member;
-import io.balsa.api.Membership;
 import io.balsa.cli.backup.EndQuestion;
 import io.balsa.cli.command.ClusterConnection.Failure;
 import io.balsa.cli.console.StillBusy;
@@ -13,11 +12,9 @@ import io.balsa.cli.survey.StoredHistory;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.CatalogueCalls;
 import io.balsa.internal.membership.HistoryId;
-import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.journal.ContactFile;
 import io.balsa.journal.JournalDump;
 import io.balsa.journal.chronicle.DirectoryLock;
-import io.balsa.journal.snapshot.SnapshotFiles;
 import io.balsa.spi.Backoff;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.SnapshotHead;
@@ -31,7 +28,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Gatherers;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,23 +85,12 @@ final class BackupBarrier {
         }
     }
 
-    /** A member of 0.9.0 writes no {@link ContactFile}, but its snapshots have the addresses. */
     private void findMember(ConnectionOptions options) throws IOException, Failure {
         if (ContactFile.read(directory) instanceof ContactFile contact) {
             options.defaultTo(contact.address(), contact.security());
-        } else if (storedMembers() instanceof Membership members
-                && members.find(member.nodeId()) instanceof Member self) {
-            options.defaultTo(self.address(), "");
         } else if (!options.hasAddress()) {
             throw unproven(directory + " does not name its member's address; add --config and its configuration file");
         }
-    }
-
-    private @Nullable Membership storedMembers() throws IOException {
-        SnapshotHead head = member.groupId() == Catalogue.GROUP_ID
-                ? SnapshotFiles.newestOfGroup(directory, Catalogue.GROUP_ID)
-                : SnapshotFiles.newest(directory);
-        return head == null ? null : MembershipCodec.decode(new UnsafeBuffer(head.configuration()), 0);
     }
 
     private void takeSnapshots(ClusterConnection connection, String cluster) throws Failure {

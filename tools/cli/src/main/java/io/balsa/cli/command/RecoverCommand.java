@@ -264,7 +264,7 @@ final class RecoverCommand implements Callable<Integer> {
             out.println("nothing was changed; --yes makes this node a cluster of its own, and with --survivors one"
                     + " of several");
         }
-        // Not an error, because earlier releases recover a learner in this way.
+        // Not an error, because a learner may be the only survivor.
         if (!isDrill && !new Promotion(node.config(), log).isVoter()) {
             result.warn(
                     out,

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param utilizationPercent the share of the time that the state machine took; on a host, those of all groups
  * @param refusalsPerSecond for overload. A call counts each time that it is refused
  * @param mostRefusedGroup empty on a node, and on a host that refuses nothing
- * @param timerPercent the part of the utilization that is the timers'; 0 for a member of 0.9.0
+ * @param timerPercent the part of the utilization that is the timers'
  * @param timersBehindMs how far timers hold back the cluster time; on a host, that of the group that is furthest behind
  * @param commitLatency of the commands that it has answered as leader; on a host, those of all groups
  */
@@ -36,7 +36,7 @@ public record LoadReport(
     /**
      * From a command's arrival at the leader until its answer, in the last 10 to 20 seconds. Without samples, the times are -1.
      *
-     * @param samples the commands that were timed, at most one a millisecond; 0 for a member of 0.9.0
+     * @param samples the commands that were timed, at most one a millisecond
      */
     public record Latency(long samples, long p50Us, long p99Us, long maxUs) {
         static final Latency NONE = new Latency(0, -1, -1, -1);
