@@ -157,7 +157,7 @@
             <validValue name="COMMANDS" description="The page holds templates `Entry`: those that were applied, and one CALLER wherever the caller changes. Since version 19, a CURSOR before an entry has the positions of its rejected commands, each an int32">1</validValue>
             <validValue name="SNAPSHOT" description="The page holds a part of the state; an empty one ends it">2</validValue>
             <validValue name="GAP" description="`nextIndex` is the lowest that can be read, and `snapshotIndex` that of the newest snapshot">3</validValue>
-            <validValue name="BEHIND" description="To a member: the sender has not applied that index yet">4</validValue>
+            <validValue name="BEHIND" description="To a member: the sender has not applied that index yet. To a client, which goes on asking: that index is committed, and has not been served yet">4</validValue>
             <validValue name="NO_SNAPSHOT">5</validValue>
             <validValue name="OTHER_LOG" description="`historyId`, `previousTerm` or `previousTimeMs` does not fit the sender's log">6</validValue>
             <validValue name="DENIED" description="The client lacks the role">7</validValue>

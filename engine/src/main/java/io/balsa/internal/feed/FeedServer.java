@@ -41,6 +41,12 @@ final class FeedServer {
     private static final int PART_OVERHEAD =
             Envelope.LENGTH + FeedPageEncoder.BLOCK_LENGTH + FeedPageEncoder.bytesHeaderLength();
 
+    /** Every client may have so many readers, however many the others have. */
+    private static final int RESERVED_READERS = 4;
+
+    /** Election timeouts within which a member has to apply what it knows to be committed. Otherwise it passes its readers on. */
+    private static final int TOLERATED_LAG = 2;
+
     /** A client repeats its request far more often than this while it waits. */
     private static final long READER_TIMEOUT_NS = 5_000_000_000L;
     /** For a reader that takes a snapshot, and may be slow to load each part. */
@@ -131,6 +137,11 @@ final class FeedServer {
     private long appliedIndex;
     private int budget;
 
+    /** The commit index at {@link #awaitedSinceNs}. Renewed once it is applied. */
+    private long awaitedIndex;
+
+    private long awaitedSinceNs;
+
     /** Of the pages of remote readers, as counted in the {@code ClientMemory}. */
     private long pageBytes;
 
@@ -194,7 +205,7 @@ final class FeedServer {
         boolean readsAhead = id != request.reader();
         Reader reader = find(kind, source, id);
         if (reader == null) {
-            if (readers.size() >= context.limits().maxClients() && !makeRoom()) {
+            if (!hasRoom(kind, source) && !(forgetAnswered(kind, source) && hasRoom(kind, source))) {
                 refuse(kind, source, FeedStatus.BUSY);
                 return;
             }
@@ -218,6 +229,9 @@ final class FeedServer {
                 && window.acknowledge(position);
         if (isForeseen || (reader.state != State.ANSWERED && fetch.isSameRequest(request))) {
             reader.heardNs = context.clock().nowNs();
+            if (reader.kind == Requester.CLIENT && isOwed(reader) && fetch.isSameRequest(request)) {
+                refuse(reader.kind, reader.source, FeedStatus.BEHIND);
+            }
             return;
         }
         if (window != null) {
@@ -241,11 +255,24 @@ final class FeedServer {
         }
     }
 
-    /** @return whether the limit leaves room for another remote reader, once those are forgotten that wait for nothing */
-    private boolean makeRoom() {
-        readers.removeIf(FeedServer::isForgettable);
-        return readers.stream().filter(reader -> reader.kind != Requester.LOCAL).count()
-                < context.limits().maxClients();
+    /**
+     * Whether that client or member gets a place for the reader of the {@link #request}. It leaves as many places free as it has itself, so one alone
+     * gets {@code maxClients}, and the next half as many. A reader that has read before, and may have been forgotten, has further places.
+     */
+    private boolean hasRoom(int kind, long source) {
+        long free = (request.previousTerm() == 0 ? 2L : 3L) * context.limits().maxClients();
+        int own = 0;
+        for (int i = 0; i < readers.size(); i++) {
+            Reader reader = readers.get(i);
+            free -= reader.kind == Requester.LOCAL ? 0 : 1;
+            own += reader.kind == kind && reader.source == source ? 1 : 0;
+        }
+        return own < Math.max(RESERVED_READERS, free);
+    }
+
+    /** A feed that closes does not say so. @return whether that client or member had readers that wait for nothing */
+    private boolean forgetAnswered(int kind, long source) {
+        return readers.removeIf(reader -> reader.kind == kind && reader.source == source && isForgettable(reader));
     }
 
     private static boolean isForgettable(Reader reader) {
@@ -282,6 +309,10 @@ final class FeedServer {
     /** @param newBytes of the entries and events that this turn has applied. It may also copy and send these once, so that a reader keeps up */
     int poll(long applied, long newBytes) {
         appliedIndex = applied;
+        if (applied >= awaitedIndex) {
+            awaitedIndex = raft.knownCommitIndex();
+            awaitedSinceNs = context.clock().nowNs();
+        }
         budget = (int) Math.min(TURN_BYTES + 2 * newBytes, MAX_TURN_BYTES);
         removeGone();
         countPages();
@@ -389,8 +420,19 @@ final class FeedServer {
         if (reader.state == State.RELAYING && reader.relay != null && !reader.relay.poll(reader.fetch)) {
             onRelayFailed(reader, reader.relay);
         }
+        if (reader.kind == Requester.LOCAL && isOwed(reader)) {
+            reader.fetch.onOwed(context.clock().nowNs());
+        }
         boolean hasSent = reader.state == State.SENDING && send(reader);
         return hasSent || reader.state != before;
+    }
+
+    /** Whether it still waits for something that is committed. It is told so, and fails if that lasts. */
+    private boolean isOwed(Reader reader) {
+        return reader.state != State.ANSWERED
+                && reader.state != State.SENDING
+                && reader.fetch.wantedSnapshot == FeedFetch.COMMANDS
+                && reader.fetch.from <= raft.knownCommitIndex();
     }
 
     /** Refuses a client that lacks them. One that waits for new entries is checked again when they have come. */
@@ -433,7 +475,11 @@ final class FeedServer {
             reader.endIndex = mustWait ? 0 : raft.knownCommitIndex();
         }
         long last = reader.endIndex;
-        if (last == 0 || last > Math.min(appliedIndex, raft.lastIndex())) {
+        if (last > appliedIndex && isBehind() && fetch.mode != FeedMode.LOG) {
+            // Another member would name a later end.
+            fetch.next = last + 1;
+            answer(reader, FeedStatus.COMMANDS);
+        } else if (last == 0 || last > Math.min(appliedIndex, raft.lastIndex())) {
             awaitCommands(reader);
         } else if (findTime(reader, last)) {
             fetch.next = last + 1;
@@ -444,7 +490,10 @@ final class FeedServer {
     }
 
     private void awaitCommands(Reader reader) {
-        if (reader.kind != Requester.MEMBER && isOutOfReach(reader.fetch)) {
+        // The right to a topic may have ended in what this node has not applied.
+        boolean mayRelay = reader.kind == Requester.LOCAL
+                || (reader.kind == Requester.CLIENT && context.authorizer().mayReadFeed(reader.source));
+        if (mayRelay && isOutOfReach(reader.fetch)) {
             reader.isAhead = true;
             askOthers(reader);
         } else if (reader.relay != null) {
@@ -452,12 +501,22 @@ final class FeedServer {
         }
     }
 
-    /** Whether this node has not applied what is asked for, and will not before a repair. */
+    /** Whether this node has not applied what is asked for, and will not soon. */
     private boolean isOutOfReach(FeedFetch fetch) {
-        boolean isStalled = feed.withholdsState()
+        return (needsRepair() || isBehind()) && (fetch.from == CommandFeed.END || fetch.from > appliedIndex);
+    }
+
+    private boolean needsRepair() {
+        return feed.withholdsState()
                 || feed.service.isDiscarded()
                 || (raft.diskSpace().isFull() && !context.isLeader());
-        return isStalled && (fetch.from == CommandFeed.END || fetch.from > appliedIndex);
+    }
+
+    /** Whether this node does not keep up with the commit index, for whatever reason. */
+    private boolean isBehind() {
+        return appliedIndex < awaitedIndex
+                && context.clock().nowNs() - awaitedSinceNs
+                        >= TOLERATED_LAG * context.raftConfig().electionTimeoutNs();
     }
 
     private void onRelayFailed(Reader reader, Relay relay) {
@@ -467,10 +526,10 @@ final class FeedServer {
             answer(reader, FeedStatus.NO_SNAPSHOT);
         } else if (!reader.isAhead) {
             answerGap(reader, Math.min(firstIndex(fetch), relay.firstIndex()));
-        } else if (relay.isGapCertain() && !isHeldForCursor(fetch.from)) {
+        } else if (needsRepair() && relay.isGapCertain() && !isHeldForCursor(fetch.from)) {
             answerGap(reader, relay.firstIndex());
         } else {
-            // Usually the commands do not exist yet.
+            // Usually the commands do not exist yet. A node that is only behind may get to them itself.
             relay.keepAsking();
         }
     }

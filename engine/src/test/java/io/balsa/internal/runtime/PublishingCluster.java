@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** Three {@link Publisher}s with so little memory for events that a few dozen make a file. */
 final class PublishingCluster {
@@ -23,6 +24,10 @@ final class PublishingCluster {
 
     /** The events of the topics {@link Publisher#ODD} and {@link Publisher#EVEN} so far. */
     final List<String> published = new ArrayList<>();
+
+    /** Set it while a member cannot follow, which {@link TurnedCluster#leader} would wait for. */
+    @Nullable
+    Node fixedLeader;
 
     /** Writes down what it gets. */
     final class Reader implements CommandFeed.EventHandler {
@@ -72,7 +77,7 @@ final class PublishingCluster {
         }
 
         List<String> toEnd(Runnable poll) {
-            long last = nodes.leader().loop.appliedIndex();
+            long last = leader().loop.appliedIndex();
             secured.until("the end of the log", () -> {
                 poll.run();
                 return feed.position() > last;
@@ -96,6 +101,10 @@ final class PublishingCluster {
         return (Publisher) node.loop.service().stateMachine();
     }
 
+    private Node leader() {
+        return fixedLeader == null ? nodes.leader() : fixedLeader;
+    }
+
     FeedCalls local() {
         return nodes.leader().calls.feeds();
     }
@@ -110,7 +119,7 @@ final class PublishingCluster {
 
     /** Submits these commands in one turn, and so in one batch. @return their indexes */
     List<Long> publish(long... counts) {
-        Node leader = nodes.leader();
+        Node leader = leader();
         var calls = LongStream.of(counts).mapToObj(leader::add).toList();
         List<Long> indexes = new ArrayList<>();
         for (int i = 0; i < counts.length; i++) {

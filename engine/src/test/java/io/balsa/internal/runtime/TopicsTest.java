@@ -69,7 +69,7 @@ class TopicsTest {
         assertThat(cluster.both(cluster.remote().tail(1)).everything()).isEqualTo(expected);
         List<String> commands =
                 indexes.stream().map(index -> "command at " + index).toList();
-        assertThat(cluster.both(cluster.remote().tail(1)).commands()).isEqualTo(commands);
+        assertThat(cluster.new Reader(cluster.remote().tail(1)).commands()).isEqualTo(commands);
         assertThat(cluster.new Reader(cluster.remote().tail(1)).everything()).isEqualTo(commands);
     }
 

@@ -15,6 +15,7 @@ import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.EntryFrame;
 import java.nio.ByteOrder;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class FeedCommands implements Command {
     private final EntryFrame entry = new EntryFrame();
     private final EntryFrame following = new EntryFrame();
-    private final PublishedEvent published = new PublishedEvent();
     private final CommandBatch batch = new CommandBatch();
     private final Checksum checksum = new Checksum();
     private final UnsafeBuffer payload = BoundedBuffer.make();
+    /** False outside a poll, when a program that has kept this object would see another command. */
+    boolean isShown;
+
     private DirectBuffer page = new UnsafeBuffer(0, 0);
     private int at;
     private int end;
@@ -206,44 +209,65 @@ final class FeedCommands implements Command {
 
     void deliverEvent(CommandFeed.EventHandler handler, Topics topics) {
         if (FeedEvent.kind(page, eventAt) == FeedEvent.Kind.PUBLISHED) {
-            handler.onEvent(published.wrap(page, eventAt, eventIndex, topics));
+            FeedEvent.wrapPublished(page, eventAt, payload);
+            String topic = Objects.requireNonNull(FeedEvent.topic(page, eventAt, topics));
+            PublishedEvent event = new PublishedEvent(topic, eventIndex, FeedEvent.timeMs(page, eventAt), payload);
+            try {
+                handler.onEvent(event);
+            } finally {
+                event.isShown = false;
+            }
         } else {
             FeedEvent.deliver(page, eventAt, eventIndex, handler);
         }
     }
 
+    static void requireShown(boolean isShown) {
+        if (!isShown) {
+            throw new IllegalStateException(
+                    "a command or event of a feed is valid only inside the handler that got it; decode or copy it there");
+        }
+    }
+
     @Override
     public long index() {
+        requireShown(isShown);
         return batch.index();
     }
 
     @Override
     public long term() {
+        requireShown(isShown);
         return batch.term();
     }
 
     @Override
     public long clusterTimeMs() {
+        requireShown(isShown);
         return batch.clusterTimeMs();
     }
 
     @Override
     public long session() {
+        requireShown(isShown);
         return entry.index() == resumedIndex ? resumedSession : batch.session();
     }
 
     @Override
     public @Nullable Identity caller() {
+        requireShown(isShown);
         return entry.callerId() == 0 ? null : caller;
     }
 
     @Override
     public long sequence() {
+        requireShown(isShown);
         return batch.sequence();
     }
 
     @Override
     public DirectBuffer buffer() {
+        requireShown(isShown);
         return payload;
     }
 
@@ -254,6 +278,7 @@ final class FeedCommands implements Command {
 
     @Override
     public int length() {
+        requireShown(isShown);
         return payload.capacity();
     }
 

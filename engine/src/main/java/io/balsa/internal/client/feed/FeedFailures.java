@@ -31,7 +31,9 @@ final class FeedFailures {
                 new CursorLostException(
                         "another reader has taken this feed's cursor over, or the cursor was deleted or lost in a"
                                 + " recovery; give each reader a cursor of its own");
-            case BUSY -> new FeedException("the member has as many readers as balsa.limits.max-clients allows");
+            case BUSY ->
+                new FeedException(
+                        "this client has as many readers at its member as balsa.limits.max-clients allows; close feeds, or read several topics with one");
             default -> new FeedException("the member has answered with the unexpected status " + answer.status);
         };
     }

@@ -91,6 +91,11 @@ public final class FeedFetch {
     /** Of the page that is being received; negative when none is. */
     private int announcedLength = -1;
 
+    /** Since when the member has known that what is asked for is committed, if {@link #isOwed}. */
+    long owedSinceNs;
+
+    volatile boolean isOwed;
+
     private final Runnable onDone;
     private volatile boolean isDone;
     private volatile boolean isCancelled;
@@ -221,6 +226,14 @@ public final class FeedFetch {
     public void append(DirectBuffer source, int offset, int count) {
         int at = reserve(count);
         page.putBytes(at, source, offset, count);
+    }
+
+    /** What is asked for is committed, and the member has not served it yet. */
+    public void onOwed(long nowNs) {
+        if (!isOwed) {
+            owedSinceNs = nowNs;
+            isOwed = true;
+        }
     }
 
     /** Hands the answer to the reader. The loop must not touch this object afterwards. */

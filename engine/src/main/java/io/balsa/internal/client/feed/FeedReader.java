@@ -35,7 +35,7 @@ final class FeedReader implements CommandFeed, LogFeed {
     private static final long IDLE_ENTRIES_PER_COMMIT = 4096;
 
     private final FeedCalls calls;
-    private final FeedSource source;
+    private final FeedSource.Wait wait;
     private final FeedCommands commands = new FeedCommands();
     private final TopicsOnly topicsOnly = new TopicsOnly();
     private final Runnable wake = this::wake;
@@ -71,8 +71,6 @@ final class FeedReader implements CommandFeed, LogFeed {
     private @Nullable EventRequest eventRequest;
 
     private long history;
-    private long leaderTimeoutNs;
-    private long waitingSinceNs;
 
     private volatile @Nullable Thread waiter;
     private volatile boolean isClosed;
@@ -81,10 +79,9 @@ final class FeedReader implements CommandFeed, LogFeed {
     FeedReader(FeedCalls calls, @Nullable FeedCursor cursor, @Nullable Checkpoint from) {
         this.calls = calls;
         this.cursor = cursor;
-        source = calls.source();
-        leaderTimeoutNs = calls.leaderTimeoutNs();
+        wait = calls.source().new Wait(calls.leaderTimeoutNs(), calls::wakeLoop);
         id = calls.newReader();
-        waitingSinceNs = calls.nowNs();
+        wait.begin(calls.nowNs());
         if (from != null) {
             beginAt(from);
         }
@@ -110,6 +107,10 @@ final class FeedReader implements CommandFeed, LogFeed {
 
     @Override
     public int poll(Handler handler, Duration timeout) {
+        if (!topics.equals(Topics.NONE)) {
+            throw new IllegalStateException(
+                    "poll would drop the events of this feed's topics; call pollTopics or pollWithEvents");
+        }
         return poll(FeedMode.COMMANDS, Objects.requireNonNull(handler, "handler"), null, timeout);
     }
 
@@ -170,10 +171,12 @@ final class FeedReader implements CommandFeed, LogFeed {
     private int deliver(@Nullable Handler handler, @Nullable EntryHandler entries) {
         int count;
         isInHandler = true;
+        commands.isShown = true;
         try {
             count = handler != null ? deliverCommands(handler) : deliverEntries(Objects.requireNonNull(entries));
         } finally {
             isInHandler = false;
+            commands.isShown = false;
         }
         if (pageEnd.index > position.index) {
             position.set(pageEnd);
@@ -348,8 +351,9 @@ final class FeedReader implements CommandFeed, LogFeed {
         request.wantedSnapshot = snapshotIndex;
         request.wantedSnapshotId = snapshotId;
         request.clear();
+        request.isOwed = false;
         isFetching = true;
-        waitingSinceNs = calls.nowNs();
+        wait.begin(calls.nowNs());
         calls.add(request);
         if (isClosed) {
             request.cancel();
@@ -420,9 +424,9 @@ final class FeedReader implements CommandFeed, LogFeed {
 
     private void requireSource() {
         long nowNs = calls.nowNs();
-        FeedException failure = source.failureAfter(nowNs - waitingSinceNs, leaderTimeoutNs, nowNs);
+        FeedException failure = wait.failure(isFetching ? fetching : null, nowNs);
         if (failure != null && !isClosed) {
-            waitingSinceNs = nowNs;
+            wait.begin(nowNs);
             throw failure;
         }
     }
@@ -432,7 +436,7 @@ final class FeedReader implements CommandFeed, LogFeed {
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException("a feed's leader timeout must be positive, unlike " + timeout);
         }
-        leaderTimeoutNs = FeedCalls.nanos(timeout);
+        wait.timeoutNs = FeedCalls.nanos(timeout);
     }
 
     @Override

@@ -1,46 +1,49 @@
 package io.balsa.internal.client.feed;
 
 import io.balsa.api.CommandFeed;
-import io.balsa.internal.platform.BoundedBuffer;
-import io.balsa.internal.wire.FeedEvent;
-import io.balsa.internal.wire.Topics;
-import java.util.Objects;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
-/** Shows a published event in a feed's page. A flyweight; the reader's thread. */
+/**
+ * Shows a published event in a feed's page. It is no flyweight, so one that a handler has kept fails instead of showing a later event.
+ * The reader's thread.
+ */
 final class PublishedEvent implements CommandFeed.Event {
-    private final UnsafeBuffer payload = BoundedBuffer.make();
-    private String topic = "";
-    private long index;
-    private long clusterTimeMs;
+    /** False once its handler has returned. */
+    boolean isShown = true;
 
-    /** @param at the offset of a {@link FeedEvent} of one of those topics */
-    PublishedEvent wrap(DirectBuffer page, int at, long eventIndex, Topics topics) {
-        topic = Objects.requireNonNull(FeedEvent.topic(page, at, topics));
-        index = eventIndex;
-        clusterTimeMs = FeedEvent.timeMs(page, at);
-        FeedEvent.wrapPublished(page, at, payload);
-        return this;
+    private final String topic;
+    private final long index;
+    private final long clusterTimeMs;
+    private final DirectBuffer payload;
+
+    PublishedEvent(String topic, long index, long clusterTimeMs, DirectBuffer payload) {
+        this.topic = topic;
+        this.index = index;
+        this.clusterTimeMs = clusterTimeMs;
+        this.payload = payload;
     }
 
     @Override
     public String topic() {
+        FeedCommands.requireShown(isShown);
         return topic;
     }
 
     @Override
     public long index() {
+        FeedCommands.requireShown(isShown);
         return index;
     }
 
     @Override
     public long clusterTimeMs() {
+        FeedCommands.requireShown(isShown);
         return clusterTimeMs;
     }
 
     @Override
     public DirectBuffer buffer() {
+        FeedCommands.requireShown(isShown);
         return payload;
     }
 
@@ -51,11 +54,12 @@ final class PublishedEvent implements CommandFeed.Event {
 
     @Override
     public int length() {
+        FeedCommands.requireShown(isShown);
         return payload.capacity();
     }
 
     @Override
     public String toString() {
-        return "event of " + length() + " bytes at index " + index + " in topic " + topic;
+        return "event " + (isShown ? "of " + length() + " bytes " : "") + "at index " + index + " in topic " + topic;
     }
 }

@@ -153,7 +153,10 @@ final class RemoteFetches {
             if (fetch.reader == reader) {
                 // Also for a part of another page, which the answer may be queued behind.
                 entry.atNs = nowNs;
-                if (fetch.readPart(part) && fetch.isWhole() && fetch.status != FeedStatus.BEHIND) {
+                boolean isWhole = fetch.readPart(part) && fetch.isWhole();
+                if (isWhole && fetch.status == FeedStatus.BEHIND) {
+                    fetch.onOwed(nowNs);
+                } else if (isWhole) {
                     open.remove(i);
                     fetch.sourceId = received.sender();
                     complete(open, fetch, nowNs);
