@@ -32,6 +32,7 @@ public final class JvmFlags {
      */
     public static void checkForNode() {
         checkForNode(Object.class.getModule(), JvmFlags.class.getModule());
+        FastThrow.turnOff();
     }
 
     /**

@@ -11,6 +11,7 @@ import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
 import io.balsa.codec.EntryType;
 import io.balsa.config.SessionConfig;
+import io.balsa.internal.platform.FastThrow;
 import io.balsa.internal.membership.Survivor.Entry;
 import io.balsa.internal.stored.FeedSection;
 import io.balsa.internal.stored.SnapshotSections;
@@ -103,6 +104,7 @@ public final class Service {
 
     /** Attaches a state machine to what it may do. Once for each state machine. */
     public static Service of(StateMachine stateMachine, SessionConfig config) {
+        FastThrow.turnOff();
         Service service = new Service(stateMachine, config);
         stateMachine.attach(service.effects);
         service.schemas.onAttached();
