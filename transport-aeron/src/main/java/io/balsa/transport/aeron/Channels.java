@@ -1,6 +1,7 @@
 package io.balsa.transport.aeron;
 
 import io.aeron.Image;
+import io.balsa.spi.TransportException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -156,9 +157,22 @@ final class Channels {
         return Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
     }
 
-    /** Any free port, of the family that reaches {@code other}. */
-    static InetSocketAddress anyPort(InetSocketAddress other) {
-        boolean v6 = other.getAddress() instanceof Inet6Address;
+    /**
+     * Where a client listens: any free port, at the address from which it reaches that node. That is all addresses of the family while there is no
+     * route, and beyond loopback for an external driver, which may run in another network namespace.
+     */
+    InetSocketAddress anyPortFor(InetSocketAddress node) {
+        if (node.getAddress().isLoopbackAddress() || config.driver().mode() != AeronConfig.DriverMode.EXTERNAL) {
+            try {
+                InetAddress own = ListenAddresses.localAddressFor(node).getAddress();
+                if (!own.isLinkLocalAddress()) {
+                    return new InetSocketAddress(own, 0);
+                }
+            } catch (TransportException noRoute) {
+                // Sending reports it, and succeeds as soon as there is a route.
+            }
+        }
+        boolean v6 = node.getAddress() instanceof Inet6Address;
         return new InetSocketAddress(InetAddress.ofLiteral(v6 ? "::" : "0.0.0.0"), 0);
     }
 

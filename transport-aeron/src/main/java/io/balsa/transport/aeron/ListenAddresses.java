@@ -191,7 +191,7 @@ final class ListenAddresses {
     }
 
     /** Sends nothing: a datagram socket only notes where it is connected to. */
-    private static InetSocketAddress localAddressFor(InetSocketAddress other) {
+    static InetSocketAddress localAddressFor(InetSocketAddress other) {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(other);
             return (InetSocketAddress) socket.getLocalSocketAddress();

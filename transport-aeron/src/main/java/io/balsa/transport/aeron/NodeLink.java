@@ -243,7 +243,7 @@ final class NodeLink implements ClientTransport {
             return;
         }
         if (!listening) {
-            inlet.target(channels.listening(Channels.anyPort(found)));
+            inlet.target(channels.listening(channels.anyPortFor(found)));
             listening = true;
         }
         inlet.maintain(nowNs);

@@ -1,6 +1,8 @@
 package io.balsa.transport.aeron;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.aeron.protocol.SetupFlyweight;
@@ -11,6 +13,7 @@ import io.balsa.spi.RecordedFrames;
 import io.balsa.spi.Transport;
 import io.balsa.spi.TransportFixture;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -20,6 +23,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class AeronClientTransportTest extends ClientTransportContract {
     @Override
@@ -52,6 +57,28 @@ class AeronClientTransportTest extends ClientTransportContract {
             clients.remove(served);
             served.close();
             Turns.until(() -> turn(node, clients, heard) && connected(clients) == AeronFixture.MAX_CLIENTS);
+        }
+    }
+
+    /** Linux lets another socket have the same port at another address, unless the first listens on all. */
+    @Test
+    @Timeout(60)
+    @EnabledOnOs(OS.LINUX)
+    void aClientListensOnlyAtTheAddressFromWhichItReachesItsNode() throws IOException {
+        try (DatagramChannel node = DatagramChannel.open();
+                ClientTransport client = AeronClientTransport.open(Configs.fast())) {
+            node.bind(new InetSocketAddress("127.0.0.1", 0)).configureBlocking(false);
+            ByteBuffer datagram = ByteBuffer.allocateDirect(SetupFlyweight.HEADER_LENGTH);
+            client.connect("127.0.0.1:" + node.socket().getLocalPort());
+            while (node.receive(datagram.clear()) == null) {
+                Turns.turn(client, new RecordedFrames());
+            }
+            int port = Channels.replyPort(new SetupFlyweight(datagram).sessionId());
+
+            assertThatExceptionOfType(BindException.class)
+                    .isThrownBy(() -> new DatagramSocket(new InetSocketAddress("127.0.0.1", port)).close());
+            assertThatNoException()
+                    .isThrownBy(() -> new DatagramSocket(new InetSocketAddress("127.0.0.99", port)).close());
         }
     }
 
