@@ -32,7 +32,8 @@ public final class FastThrow {
                 UnsafeApi.putByteVolatile(null, findFlag(), (byte) 0);
             } catch (RuntimeException e) {
                 throw new IllegalStateException(
-                        "the JVM lacks " + FLAG + ", without which replicas can compute different results: start it with"
+                        "the JVM lacks " + FLAG
+                                + ", without which replicas can compute different results: start it with"
                                 + " java @jvm.args, or add this flag and --enable-native-access=ALL-UNNAMED",
                         e);
             }
@@ -57,7 +58,8 @@ public final class FastThrow {
     @SuppressWarnings("restricted") // a node needs native access anyway
     private static long findFlag() {
         SymbolLookup jvm = SymbolLookup.libraryLookup(
-                Path.of(System.getProperty("java.home"), "lib", "server", System.mapLibraryName("jvm")), Arena.global());
+                Path.of(System.getProperty("java.home"), "lib", "server", System.mapLibraryName("jvm")),
+                Arena.global());
         long flags = UnsafeApi.getLong(describe(jvm, "Struct", "flags", "Address"));
         long count = UnsafeApi.getLong(describe(jvm, "Struct", "numFlags", "Address"));
         long size = describe(jvm, "Type", "", "Size");
