@@ -12,6 +12,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates directories with the mode 0700 and files with 0600, whatever the umask. The mode is part of the system call that creates them, so no
@@ -71,21 +74,26 @@ public final class PrivateFiles {
         }
     }
 
+    /** Takes all permissions on a file or folder of Balsa's own from everyone but its owner, if that is permitted. */
+    public static void restrictToOwner(Path own) {
+        revoke(own, GROUP | OTHERS, null);
+    }
+
+    /** The same for a directory that the operator has named, unless it holds anything else than those entries, or is shared like {@code /tmp}. */
+    public static void restrictToOwner(Path directory, Predicate<String> isOwn) {
+        revoke(directory, GROUP | OTHERS, isOwn);
+    }
+
     /**
-     * Takes all permissions on an existing directory from everyone but its owner.
+     * As {@link #restrictToOwner(Path, Predicate)}, but the directory's group keeps its permissions.
      *
-     * @return false if it stays open, because it belongs to another user or is shared like {@code /tmp}
+     * @return false if it stays open
      */
-    public static boolean restrictToOwner(Path directory) {
-        return revoke(directory, GROUP | OTHERS);
+    public static boolean restrictToGroup(Path directory, Predicate<String> isOwn) {
+        return revoke(directory, OTHERS, isOwn);
     }
 
-    /** As {@link #restrictToOwner}, but the directory's group keeps its permissions. */
-    public static boolean restrictToGroup(Path directory) {
-        return revoke(directory, OTHERS);
-    }
-
-    private static boolean revoke(Path directory, int permissions) {
+    private static boolean revoke(Path directory, int permissions, @Nullable Predicate<String> isOwn) {
         if (!hasModes(directory)) {
             return true;
         }
@@ -94,13 +102,19 @@ public final class PrivateFiles {
             if ((mode & permissions) == 0) {
                 return true;
             }
-            if ((mode & STICKY) != 0) {
+            if ((mode & STICKY) != 0 || (isOwn != null && !holdsOnly(directory, isOwn))) {
                 return false;
             }
             Files.setAttribute(directory, MODE, mode & ~permissions);
             return true;
         } catch (IOException notPermitted) {
             return false;
+        }
+    }
+
+    private static boolean holdsOnly(Path directory, Predicate<String> isOwn) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.map(entry -> String.valueOf(entry.getFileName())).allMatch(isOwn.or("lost+found"::equals));
         }
     }
 

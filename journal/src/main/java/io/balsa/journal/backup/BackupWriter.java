@@ -71,7 +71,7 @@ public final class BackupWriter implements Closeable {
         requireBackupOrEmpty(directory);
         DirectoryLock lock = lock(directory);
         try {
-            PrivateFiles.restrictToOwner(directory);
+            PrivateFiles.restrictToOwner(directory, ALLOWED::contains);
             if (!BackupDirectory.isOne(directory)) {
                 long id = new SecureRandom().nextLong();
                 String name = cursor == null ? "backup-%08x".formatted((int) id) : cursor;
@@ -82,7 +82,7 @@ public final class BackupWriter implements Closeable {
             requireSame(directory, manifest, cluster, isOfHosts, cursor);
             BackupWriter writer = new BackupWriter(directory, lock, manifest, segmentLength);
             writer.recover();
-            // The root of a volume may stay open.
+            // The directory itself may stay open.
             writer.groups().forEach(group -> PrivateFiles.restrictToOwner(group.directory()));
             return writer;
         } catch (IOException | RuntimeException failure) {

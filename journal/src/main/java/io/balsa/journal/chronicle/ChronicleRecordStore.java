@@ -1,5 +1,6 @@
 package io.balsa.journal.chronicle;
 
+import io.balsa.internal.security.PrivateFiles;
 import io.balsa.journal.Durability;
 import io.balsa.journal.Joining;
 import io.balsa.journal.JournalConfig;
@@ -53,6 +54,7 @@ public final class ChronicleRecordStore implements RecordStore {
     private volatile long currentSegment;
     private volatile @Nullable Listener listener;
     private volatile boolean isAwaited;
+    private final boolean isOfNode;
     private final int firstLength;
     private long firstSegment;
     private long notReadySinceNs;
@@ -154,6 +156,7 @@ public final class ChronicleRecordStore implements RecordStore {
         this.files = new SegmentFiles(config.directory(), syncs, pool);
         this.mark = new MarkFile(config.directory(), syncs);
         this.replays = new ReplayFile(config.directory());
+        this.isOfNode = nodeId != 0;
         this.firstLength = CycleWriter.firstLength(config.segmentSize(), nodeId);
     }
 
@@ -407,7 +410,11 @@ public final class ChronicleRecordStore implements RecordStore {
 
     @Override
     public byte @Nullable [] note(String name) throws IOException {
-        return files.note(name);
+        byte[] note = files.note(name);
+        if (note != null && isOfNode) {
+            PrivateFiles.restrictToOwner(config.directory().resolve(name));
+        }
+        return note;
     }
 
     @Override

@@ -99,7 +99,7 @@ public final class FeedQueue implements AutoCloseable {
         SingleChronicleQueue queue = null;
         try {
             // Chronicle creates its files by the umask, so the directory decides who reads them.
-            if (!PrivateFiles.restrictToGroup(directory)) {
+            if (!PrivateFiles.restrictToGroup(directory, FeedQueue::isOfQueue)) {
                 throw new IllegalArgumentException("every user could read the queue in " + directory
                         + "; name a new directory inside it, or run chmod o= " + directory);
             }
@@ -213,6 +213,10 @@ public final class FeedQueue implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(file + " holds no log index; give the index to begin at with --from", e);
         }
+    }
+
+    private static boolean isOfQueue(String name) {
+        return name.equals(DirectoryLock.NAME) || name.startsWith(START_FILE) || name.contains(SegmentFiles.SUFFIX);
     }
 
     /** Stores where the queue begins, atomically and durably. */

@@ -58,7 +58,7 @@ public final class NewDirectory implements AutoCloseable {
             requireVacant(place);
             made.discard();
             if (made.isInside) {
-                PrivateFiles.restrictToOwner(place);
+                PrivateFiles.restrictToOwner(place, DirectoryLock.NAME::equals);
                 PrivateFiles.createDirectories(made.folder);
                 sync(place);
             }

@@ -38,6 +38,14 @@ final class SegmentFiles {
     /** At the least, so that lives are listed in their order. */
     private static final int DIGITS = 10;
 
+    private static final List<String> OWN = List.of(
+            FilePool.FOLDER,
+            DirectoryLock.NAME,
+            MarkFile.NAME,
+            ReplayFile.NAME,
+            DiskReserve.LOG_FILE,
+            DiskReserve.SNAPSHOT_FILE);
+
     private final Path directory;
     private final Syncs syncs;
     private final FilePool pool;
@@ -70,16 +78,18 @@ final class SegmentFiles {
 
     /** Whether an entry of a data directory is named as the folder of a life. */
     static boolean isLife(Path entry) {
-        return String.valueOf(entry.getFileName()).startsWith(LIFE_PREFIX);
+        return String.valueOf(entry.getFileName()).matches(LIFE_PREFIX + "\\d+");
     }
 
-    /** Closes a data directory that the operator or an earlier release left open. The root of a volume may belong to root, and stay open. */
+    /**
+     * Closes a new data directory, and in any other what the operator or an earlier release left open of Balsa's own. Notes are closed when they
+     * are read, because only the engine knows their names.
+     */
     static void restrict(Path directory) throws IOException {
-        if (!PrivateFiles.restrictToOwner(directory)) {
-            for (Path entry : list(directory)) {
-                if (isLife(entry) || entry.endsWith(FilePool.FOLDER) || SnapshotFiles.isFolder(entry)) {
-                    PrivateFiles.restrictToOwner(entry);
-                }
+        PrivateFiles.restrictToOwner(directory, DirectoryLock.NAME::equals);
+        for (Path entry : list(directory)) {
+            if (isLife(entry) || SnapshotFiles.isFolder(entry) || OWN.stream().anyMatch(entry::endsWith)) {
+                PrivateFiles.restrictToOwner(entry);
             }
         }
     }

@@ -3,11 +3,13 @@ package io.balsa.server.parity;
 import static io.balsa.server.parity.EmbeddedCluster.TIMEOUT;
 import static io.balsa.server.parity.Tally.ADD;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.cli.command.Operator;
 import io.balsa.harness.Program;
 import io.balsa.journal.chronicle.FeedQueue;
+import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.server.parity.EmbeddedCluster.Kind;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -112,6 +114,47 @@ class FileModesTest {
                     .as("only notes")
                     .allMatch(file -> data.equals(Path.of(file).getParent()));
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDirectoryWithFilesOfOtherProgramsKeepsItsModeAndTheirs(Kind kind) throws Exception {
+        try (EmbeddedCluster cluster = new EmbeddedCluster(kind, folder, 1, "")) {
+            Path data = Files.createDirectories(cluster.directory(1));
+            Path report = Files.writeString(
+                    Files.createDirectory(data.resolve("life-insurance")).resolve("report"), "theirs");
+            openAll(data);
+
+            cluster.startAll();
+            cluster.replica(1).node().submitAndWait(ADD, TIMEOUT).asLong();
+            cluster.takeSnapshots(1);
+
+            assertThat(modeOf(data)).isEqualTo("rwxr-xr-x");
+            assertThat(readableByNobody(data)).containsExactly(report.toString());
+        }
+    }
+
+    @Test
+    void aRestoreLeavesTheHiddenFilesOfOtherProgramsReadable() throws Exception {
+        Path home = Files.createDirectory(folder.resolve("home"));
+        Files.writeString(home.resolve(".profile"), "theirs");
+        openAll(home);
+
+        NewDirectory.begin(home).close();
+
+        assertThat(modeOf(home)).isEqualTo("rwxr-xr-x");
+    }
+
+    @Test
+    void aQueueDoesNotCloseADirectoryWithFilesOfOtherPrograms() throws Exception {
+        Path shared = Files.createDirectory(folder.resolve("shared"));
+        Files.writeString(shared.resolve("report"), "theirs");
+        openAll(shared);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> FeedQueue.open(shared, "DAILY", 1024).close())
+                .withMessageContaining("name a new directory inside it");
+        assertThat(modeOf(shared)).isEqualTo("rwxr-xr-x");
     }
 
     @Test
