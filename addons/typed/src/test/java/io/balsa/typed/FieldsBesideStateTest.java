@@ -21,10 +21,12 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.collections.MutableLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pcollections.TreePMap;
+import tools.jackson.databind.ObjectMapper;
 
 /** A snapshot holds only the state, so a state machine with data in another field does not start. */
 @SuppressWarnings({"unused", "EffectivelyPrivate"})
@@ -118,6 +120,100 @@ class FieldsBesideStateTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TestDriver.of(PROTOCOL, () -> new Holder(value)))
                 .withMessageContainingAll("Holder.beside", "into the state", "transient");
+    }
+
+    private static class Numbers {
+        private long last;
+
+        long next() {
+            return ++last;
+        }
+    }
+
+    private static final class Seen {
+        private final Map<Long, Long> last = new HashMap<>();
+    }
+
+    /** Only a nested class writes its field. */
+    private static final class Tickets {
+        private long last;
+
+        final class Dispenser {
+            Dispenser() {
+                last++;
+            }
+        }
+    }
+
+    /** Only a lambda in its constructor writes its field. */
+    private static final class Deferred {
+        private long last;
+        private final Runnable count;
+
+        Deferred() {
+            count = () -> last++;
+        }
+    }
+
+    record Services(Settings settings, Object numbers) {}
+
+    record Counted(AtomicLong last) {}
+
+    static Stream<Object> helpersThatCanChange() {
+        return Stream.of(
+                new Numbers(),
+                new Numbers() {},
+                new Seen(),
+                new Tickets(),
+                new Deferred(),
+                new Counted(new AtomicLong()),
+                new Services(new Settings(1, List.of()), new Numbers()),
+                Map.of("accounts", List.of(new Numbers())));
+    }
+
+    @ParameterizedTest
+    @MethodSource("helpersThatCanChange")
+    void aHelperOfTheServiceThatCanChangeIsRefusedAtTheStart(Object helper) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> TestDriver.of(PROTOCOL, () -> new Holder(helper)))
+                .withMessageContainingAll("Holder.beside", ".last", "into the state", "transient Object beside");
+    }
+
+    @SuppressWarnings("FieldCanBeFinal")
+    private static final class Fees {
+        private final List<Long> steps = List.of(1L, 2L);
+        private final System.Logger log = System.getLogger("fees");
+        private final Fees self = this;
+        private final Sum owner;
+        private long percent;
+        private transient long calls;
+
+        Fees(Sum owner, long percent) {
+            this.owner = owner;
+            this.percent = percent;
+        }
+
+        long of(long amount) {
+            calls++;
+            return amount * percent / 100;
+        }
+    }
+
+    record Link(@Nullable Link next) {}
+
+    @Test
+    void aHelperThatCannotChangeIsAccepted() {
+        var driver = TestDriver.of(PROTOCOL, () -> new Sum() {
+            final Fees fees = new Fees(this, 2);
+            final ObjectMapper mapper = new ObjectMapper();
+            final Link chain = Stream.iterate(new Link(null), Link::new)
+                    .skip(100_000)
+                    .findFirst()
+                    .orElseThrow();
+            final transient Numbers metric = new Numbers();
+        });
+
+        assertThat(driver.submit(5L)).isEqualTo(5);
     }
 
     @Test
