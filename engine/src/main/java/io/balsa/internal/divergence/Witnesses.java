@@ -1,6 +1,7 @@
 package io.balsa.internal.divergence;
 
 import io.balsa.api.Member;
+import io.balsa.api.Membership;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.spi.Journal;
 import io.balsa.spi.SnapshotHead;
@@ -220,11 +221,11 @@ final class Witnesses {
     }
 
     /**
-     * A member needs this snapshot, which has no witness. Returns whether it may have it: if no other member could ever be a witness, or if it has no
-     * state to lose and none has come in time.
+     * A member needs this snapshot, which has no witness. Returns whether it may have it: at once if there is no other member to be a witness. If
+     * none has come in time, also if it has no state to lose, or none can come any more.
      */
     boolean endsWaitFor(int member, SnapshotHead head, boolean hasOwnState) {
-        if (!isPossibleWithout(member)) {
+        if (!hasThirdMember(member, false)) {
             return true;
         }
         Wait present = wait == null ? new Wait() : wait;
@@ -236,6 +237,10 @@ final class Witnesses {
             present.sinceNs = present.askedAtNs;
         }
         boolean hasWaited = context.clock().hasPassed(INTERVALS * intervalNs, present.sinceNs);
+        if (hasWaited && !isPossibleWithout(member)) {
+            present.overdue.remove(member);
+            return true;
+        }
         if (hasOwnState && (hasWaited || wasOverdue)) {
             present.overdue.put(member, present.askedAtNs);
             if (!wasOverdue) {
@@ -268,14 +273,31 @@ final class Witnesses {
 
     /** Whether any other member could be a witness. One that has not reported could. */
     boolean isPossibleWithout(int member) {
+        return hasThirdMember(member, true);
+    }
+
+    private boolean hasThirdMember(int member, boolean mustKeepUp) {
         List<Member> members = context.raft().membership().all();
         for (int i = 0; i < members.size(); i++) {
             int id = members.get(i).id();
-            if (id != member && id != self() && !votes.hasOtherCode(id, codeVersion)) {
+            if (id != member && id != self() && !votes.hasOtherCode(id, codeVersion) && !(mustKeepUp && dependsOnThisState(id))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /**
+     * Only a single voter commits without any other member, and so can leave all of them behind its log. Each then needs its snapshot, or is a copy
+     * of it already. One that is down may return with more than it had.
+     */
+    private boolean dependsOnThisState(int member) {
+        Membership members = context.raft().membership();
+        return members.voters().size() == 1
+                && members.outgoing().isEmpty()
+                && members.voters().getFirst().id() == self()
+                && !context.raft().members().isSilent(member)
+                && (context.raft().needsSnapshot(member) || votes.isCopy(member));
     }
 
     private int self() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.CapturedLog;
 import io.balsa.api.NodeStatus.Divergence.State;
 import io.balsa.codec.CheckReportDecoder;
+import io.balsa.codec.SnapshotOfferDecoder;
 import io.balsa.config.DivergenceConfig;
 import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.ResolveReply;
@@ -332,6 +333,41 @@ class WitnessedStateTest extends DisputeFixture {
         cluster.turns(10);
 
         assertThat(cluster.store(2).evidence()).anyMatch(head -> head.index() == applied);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void beyondTheLimitTwoLearnersOfASingleVoterSaveTheirStatesAndCatchUp(boolean returnTogether) {
+        snapshots = KEEPS_NO_LOG;
+        begin(true);
+        change(members -> members.demote(2));
+        change(members -> members.demote(3));
+        write(1);
+        List<Node> paused = List.of(pause(2), pause(3));
+        long applied = paused.getFirst().loop.appliedIndex();
+        cluster.turns(2_000);
+        write(1);
+        purge();
+
+        resume(paused.getFirst());
+        if (!returnTogether) {
+            cluster.turns(2_000);
+            assertThat(node(2).loop.appliedIndex())
+                    .as("while the other may return as a witness")
+                    .isEqualTo(applied);
+            // So that node 2 has become a copy before node 3 gets its snapshot.
+            cluster.network.link(1, 3).dropWhere(frame -> is(frame, SnapshotOfferDecoder.TEMPLATE_ID));
+            cluster.nodes.put(3, paused.getLast());
+            cluster.until("the first state", () -> node(2).adder.sum() == rightSum);
+            cluster.turns(500);
+            cluster.network.link(1, 3).dropWhere(_ -> false);
+        }
+        resume(paused.getLast());
+        cluster.until("the states", () -> node(2).adder.sum() == rightSum && node(3).adder.sum() == rightSum);
+        cluster.turns(10);
+
+        assertThat(cluster.store(2).evidence()).anyMatch(head -> head.index() == applied);
+        assertThat(cluster.store(3).evidence()).anyMatch(head -> head.index() == applied);
     }
 
     @Test

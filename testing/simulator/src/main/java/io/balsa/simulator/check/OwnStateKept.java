@@ -8,7 +8,8 @@ import org.agrona.collections.Long2LongHashMap;
 
 /**
  * 39: a state that only one node has computed never replaces another node's own, however long that node has waited. The injected fault shows which
- * state that is. Only in a cluster without a third member may it do so, after the node has saved its own.
+ * state that is. It may do so only after the node has saved its own, in a cluster without a third member, or where all learners of a single voter
+ * have run behind its log or as copies.
  */
 final class OwnStateKept extends Checker {
     private static final long NONE = -1;
@@ -22,6 +23,9 @@ final class OwnStateKept extends Checker {
 
     /** Nodes that have had a turn since their start, so that a snapshot which they restore is a fetched one. */
     private final IntHashSet running = new IntHashSet();
+
+    /** Nodes that in their last turn were copies, or had not applied what another node had purged. */
+    private final IntHashSet dependent = new IntHashSet();
 
     OwnStateKept(ClusterView cluster) {
         super(cluster);
@@ -45,6 +49,11 @@ final class OwnStateKept extends Checker {
         }
         running.add(view.id());
         long applied = view.now().applied();
+        if (!Divergences.isIndependent(node) || isBehindPurgedLog(applied)) {
+            dependent.add(view.id());
+        } else {
+            dependent.remove(view.id());
+        }
         if (Divergences.wasMadeToDiverge(node) || Divergences.isFenced(node) || node.isMissingState()) {
             own.remove(view.id());
         } else if (applied > Math.max(0, restored.get(view.id()))) {
@@ -53,6 +62,15 @@ final class OwnStateKept extends Checker {
         if (view.now().snapshots().stream().anyMatch(head -> head.index() == applied)) {
             saved.put(view.id(), applied);
         }
+    }
+
+    private boolean isBehindPurgedLog(long applied) {
+        for (NodeView other : cluster.nodes()) {
+            if (other.node() instanceof Node node && node.isUp() && node.firstIndex() - 1 > applied) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -74,7 +92,7 @@ final class OwnStateKept extends Checker {
         boolean isChosen = Divergences.operatorOf(node).hasNamedAny();
         count.judgeUnless(isChosen);
         require(
-                !Divergences.hasInstalledFault(node) || isChosen || (isPair(view) && saved.get(view.id()) == applied),
+                !Divergences.hasInstalledFault(node) || isChosen || (lacksWitness(view) && saved.get(view.id()) == applied),
                 view,
                 "had its own state at index %d, and has installed one that only node %d computed",
                 applied,
@@ -82,12 +100,12 @@ final class OwnStateKept extends Checker {
     }
 
     /** The node itself may not know of the latest changes. */
-    private boolean isPair(NodeView receiver) {
+    private boolean lacksWitness(NodeView receiver) {
         return cluster.nodes().stream()
                 .anyMatch(sender -> sender.id() != receiver.id()
                         && sender.node() instanceof Node node
                         && Divergences.hasWrongState(node)
                         && sender.membership().all().stream()
-                                .allMatch(member -> member.id() == sender.id() || member.id() == receiver.id()));
+                                .allMatch(member -> member.id() == sender.id() || member.id() == receiver.id() || (sender.membership().voters().size() == 1 && dependent.contains(member.id()))));
     }
 }
