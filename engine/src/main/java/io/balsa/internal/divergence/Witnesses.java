@@ -280,7 +280,10 @@ final class Witnesses {
         List<Member> members = context.raft().membership().all();
         for (int i = 0; i < members.size(); i++) {
             int id = members.get(i).id();
-            if (id != member && id != self() && !votes.hasOtherCode(id, codeVersion) && !(mustKeepUp && dependsOnThisState(id))) {
+            if (id != member
+                    && id != self()
+                    && !votes.hasOtherCode(id, codeVersion)
+                    && !(mustKeepUp && dependsOnThisState(id))) {
                 return true;
             }
         }

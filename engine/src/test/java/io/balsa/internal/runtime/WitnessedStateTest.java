@@ -363,7 +363,9 @@ class WitnessedStateTest extends DisputeFixture {
             cluster.network.link(1, 3).dropWhere(_ -> false);
         }
         resume(paused.getLast());
-        cluster.until("the states", () -> node(2).adder.sum() == rightSum && node(3).adder.sum() == rightSum);
+        cluster.until(
+                "the states",
+                () -> node(2).adder.sum() == rightSum && node(3).adder.sum() == rightSum);
         cluster.turns(10);
 
         assertThat(cluster.store(2).evidence()).anyMatch(head -> head.index() == applied);

@@ -92,7 +92,9 @@ final class OwnStateKept extends Checker {
         boolean isChosen = Divergences.operatorOf(node).hasNamedAny();
         count.judgeUnless(isChosen);
         require(
-                !Divergences.hasInstalledFault(node) || isChosen || (lacksWitness(view) && saved.get(view.id()) == applied),
+                !Divergences.hasInstalledFault(node)
+                        || isChosen
+                        || (lacksWitness(view) && saved.get(view.id()) == applied),
                 view,
                 "had its own state at index %d, and has installed one that only node %d computed",
                 applied,
@@ -106,6 +108,9 @@ final class OwnStateKept extends Checker {
                         && sender.node() instanceof Node node
                         && Divergences.hasWrongState(node)
                         && sender.membership().all().stream()
-                                .allMatch(member -> member.id() == sender.id() || member.id() == receiver.id() || (sender.membership().voters().size() == 1 && dependent.contains(member.id()))));
+                                .allMatch(member -> member.id() == sender.id()
+                                        || member.id() == receiver.id()
+                                        || (sender.membership().voters().size() == 1
+                                                && dependent.contains(member.id()))));
     }
 }

@@ -118,9 +118,7 @@ public final class FieldCheck {
 
     /** Jars do not tell, because a shaded one holds the libraries too. */
     private static boolean isOwn(Class<?> type, String owner) {
-        return type != Object.class
-                && !type.isHidden()
-                && ownerOf(type).equals(owner);
+        return type != Object.class && !type.isHidden() && ownerOf(type).equals(owner);
     }
 
     private static String ownerOf(Class<?> type) {
@@ -132,7 +130,9 @@ public final class FieldCheck {
     private static boolean isConfiguration(Field holder, Object value) {
         return holder.getDeclaringClass().isRecord()
                 && isMutable(value.getClass())
-                && (value instanceof Collection || value instanceof Map || value.getClass().isArray());
+                && (value instanceof Collection
+                        || value instanceof Map
+                        || value.getClass().isArray());
     }
 
     /** False for a final field, and for a private one that only the constructors of its class assign. */
@@ -236,10 +236,12 @@ public final class FieldCheck {
                 "If it never changes, make it immutable, as List.copyOf does");
     }
 
-    private static IllegalArgumentException refusal(Field field, Field culprit, String problem, String adviceForConstants) {
+    private static IllegalArgumentException refusal(
+            Field field, Field culprit, String problem, String adviceForConstants) {
         String path = culprit.equals(field)
                 ? ""
-                : "leads to the field %s.%s, which ".formatted(culprit.getDeclaringClass().getName(), culprit.getName());
+                : "leads to the field %s.%s, which "
+                        .formatted(culprit.getDeclaringClass().getName(), culprit.getName());
         return new IllegalArgumentException(
                 ("the field %s.%s %s, and a snapshot holds only the state, so a restart would lose its changes. Move it"
                                 + " into the state, or declare it transient if no result depends on its changes:"
