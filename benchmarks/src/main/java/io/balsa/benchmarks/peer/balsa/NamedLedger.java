@@ -18,7 +18,7 @@ final class NamedLedger extends TypedStateMachine<NamedLedger.Operation, Checksu
     static final Protocol<Operation, Checksum, Long> PROTOCOL =
             Protocol.binary(Operation.class, Checksum.class, Long.class);
 
-    private final Tape tape;
+    private final transient Tape tape;
 
     sealed interface Operation {
         long token();

@@ -24,7 +24,7 @@ final class TypedLedger extends TypedStateMachine<TypedLedger.Operation, TypedLe
 
     private static final Duration QUERY_TIMEOUT = Duration.ofMinutes(1);
 
-    private final Tape tape;
+    private final transient Tape tape;
 
     sealed interface Operation {
         long token();

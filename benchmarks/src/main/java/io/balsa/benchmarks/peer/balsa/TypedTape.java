@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
 final class TypedTape extends TypedStateMachine<TypedTape.Append, String, Long, TypedTape.Progress> {
     static final Protocol<Append, String, Long> PROTOCOL = Protocol.binary(Append.class, String.class, Long.class);
 
-    private final Tape tape;
+    private final transient Tape tape;
 
     /** The newest commands. Like the open orders of a book, they survive young collections and then become garbage. */
     private final transient Append[] retained;
