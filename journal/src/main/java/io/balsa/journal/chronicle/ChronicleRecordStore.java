@@ -101,7 +101,13 @@ public final class ChronicleRecordStore implements RecordStore {
         try {
             // A tool that only reads has no node id.
             if (nodeId != 0) {
-                SegmentFiles.restrict(config.directory());
+                SegmentFiles.restrict(
+                        config.directory(),
+                        DirectoryLock.NAME,
+                        MarkFile.NAME,
+                        ReplayFile.NAME,
+                        DiskReserve.LOG_FILE,
+                        DiskReserve.SNAPSHOT_FILE);
             }
             return new ChronicleRecordStore(config, new Syncs(forceFile), lock, nodeId);
         } catch (IOException | RuntimeException failure) {

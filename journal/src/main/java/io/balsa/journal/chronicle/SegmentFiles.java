@@ -38,14 +38,6 @@ final class SegmentFiles {
     /** At the least, so that lives are listed in their order. */
     private static final int DIGITS = 10;
 
-    private static final List<String> OWN = List.of(
-            FilePool.FOLDER,
-            DirectoryLock.NAME,
-            MarkFile.NAME,
-            ReplayFile.NAME,
-            DiskReserve.LOG_FILE,
-            DiskReserve.SNAPSHOT_FILE);
-
     private final Path directory;
     private final Syncs syncs;
     private final FilePool pool;
@@ -84,11 +76,16 @@ final class SegmentFiles {
     /**
      * Closes a new data directory, and in any other what the operator or an earlier release left open of Balsa's own. Notes are closed when they
      * are read, because only the engine knows their names.
+     *
+     * @param files the names of the journal's other files
      */
-    static void restrict(Path directory) throws IOException {
+    static void restrict(Path directory, String... files) throws IOException {
         PrivateFiles.restrictToOwner(directory, DirectoryLock.NAME::equals);
         for (Path entry : list(directory)) {
-            if (isLife(entry) || SnapshotFiles.isFolder(entry) || OWN.stream().anyMatch(entry::endsWith)) {
+            if (isLife(entry)
+                    || SnapshotFiles.isFolder(entry)
+                    || entry.endsWith(FilePool.FOLDER)
+                    || Stream.of(files).anyMatch(entry::endsWith)) {
                 PrivateFiles.restrictToOwner(entry);
             }
         }
