@@ -60,6 +60,9 @@ final class Archives {
             case "data-c6eab04" -> QuotaData.allOf(archive);
             case "data-9f6443b" -> LockersData.allOf(archive);
             case "data-0f8411f" -> ExchangeData.allOf(archive);
+            case "data-79c29f5" -> List.of(new CardsData(archive));
+            case "tally-79c29f5" ->
+                List.of(new TallyData(archive, Dataset.Kind.NODE), new TallyData(archive, Dataset.Kind.HOST));
             default ->
                 throw new IOException("this archive is unknown; write a Dataset from its README, and add it to "
                         + Archives.class.getName());
