@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * if that fills a block alone. Files are synced only before a snapshot, because a replay computes the later ones again. Damage, installed snapshots and
  * a disk without room leave holes, which an {@link EventCopier} fills. Without a store, the blocks stay in memory up to its limit. Loop thread.
  */
-public final class EventLog implements FeedEvents.Sink, LoopPart {
+public final class EventLog implements FeedEvents.Sink, EventMemory.Holder, LoopPart {
     private static final FailureLog LOG = new FailureLog("io.balsa.node");
     private static final EventBlock EMPTY = new EventBlock(new byte[0]);
     private static final Place NOWHERE = Place.before(Long.MAX_VALUE);
@@ -42,6 +42,9 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     private final @Nullable BackgroundTasks tasks;
     /** Null until there is a file, because a host has very many loops. */
     private @Nullable EventWriter writer;
+
+    /** Null until there is an event. */
+    private @Nullable EventForecast forecast;
 
     private EventBlock tail = EMPTY;
     /** Every event after this place is in the tail. */
@@ -59,9 +62,12 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     /** As of the last {@link #poll}. */
     private long wholeIndex;
 
+    private boolean isDiskFull;
     private long addedBytes;
+    private long storedBytes;
     private LongSupplier heldFrom = () -> Long.MAX_VALUE;
     private long losses;
+    private long damagedFiles;
     private Runnable onBackedUp = () -> {};
 
     /** @param store null for a journal that stores no events; {@code tasks} may be null then */
@@ -88,6 +94,7 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
             inMemory = new ArrayList<>();
         }
         ranges.put(range.span.from(), range);
+        storedBytes += range.diskBytes();
     }
 
     private BackgroundTasks tasks() {
@@ -109,9 +116,14 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         heldFrom = index;
     }
 
-    /** Whether nothing more should be applied until the disk has taken some events. */
+    /** Once a turn. */
+    public void onDisk(boolean isFull) {
+        isDiskFull = isFull;
+    }
+
+    /** Whether nothing more should be applied until the disk has taken some events. On a full one, only a later entry may make room. */
     public boolean isBackedUp() {
-        return store != null && lastIndex != 0 && memory.isBackedUp();
+        return store != null && lastIndex != 0 && !isDiskFull && memory.isBackedUp();
     }
 
     /**
@@ -213,13 +225,14 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
             next.append(tail, offset);
             complete(Place.before(index), offset, next);
         }
-        if (store != null && memory.isBackedUp()) {
+        if (isBackedUp()) {
             onBackedUp.run();
         }
     }
 
     /** Another group of the host needs the memory of the tail. */
-    void endTail() {
+    @Override
+    public void endTail() {
         Place end = lastIndex <= wholeIndex ? Place.before(lastIndex + 1) : new Place(lastIndex, lastNumber);
         complete(end, tail.length(), EMPTY);
         if (store != null) {
@@ -258,8 +271,9 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         }
     }
 
-    /** Frees at least one complete block. If the disk takes none, events go: first those that no cursor holds, and then the newest. */
-    void freeMemory() {
+    /** If the disk takes none, events go: first those that no cursor holds, and then the newest. */
+    @Override
+    public void freeMemory() {
         int blocks = inMemory.size();
         if (store == null) {
             drop(inMemory.getFirst());
@@ -289,6 +303,7 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
 
     private void drop(EventRange range) {
         ranges.remove(range.span.from());
+        storedBytes -= range.diskBytes();
         range.isDropped = true;
         wholeFrom = 0;
         release(range, false);
@@ -314,8 +329,24 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         }
     }
 
-    /** Once a turn. @param appliedWhole the last index of the last entry that is applied whole */
-    public void poll(long appliedWhole, long nowNs) {
+    /** How many indexes a leader may have appended and not applied, so that no event which a cursor holds lacks room. */
+    public long mostUnapplied() {
+        return forecast == null || store == null || heldFrom.getAsLong() == Long.MAX_VALUE
+                ? Long.MAX_VALUE
+                : forecast.mostUnapplied();
+    }
+
+    /**
+     * Once a turn.
+     *
+     * @param appliedWhole the last index of the last entry that is applied whole
+     * @param logEnd the last index of the log
+     */
+    public void poll(long appliedWhole, long logEnd, long nowNs) {
+        if (addedBytes > 0) {
+            forecast = forecast == null ? new EventForecast(memory) : forecast;
+            forecast.onTurn(appliedWhole - wholeIndex, addedBytes, hasTail() ? logEnd - appliedWhole : 0);
+        }
         wholeIndex = appliedWhole;
         releaseWritten();
         if (unstoredFrom != Long.MAX_VALUE) {
@@ -352,6 +383,24 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
                 throw new IOException(describeUnstored());
             }
         };
+    }
+
+    /** What its files take, also those that are still to be written. */
+    public long storedBytes() {
+        return storedBytes;
+    }
+
+    /** The lowest index from which the files that end before that one take at most so many bytes. */
+    public long firstIndexWithin(long index, long bytes) {
+        long left = bytes;
+        for (EventRange range :
+                ranges.headMap(Place.before(index), false).reversed().values()) {
+            left -= range.lastIndex() < index ? range.span.length() : 0;
+            if (left < 0) {
+                return range.lastIndex() + 1;
+            }
+        }
+        return 0;
     }
 
     /** Drops the ranges that end before that index. */
@@ -411,6 +460,11 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         return at;
     }
 
+    /** Since the start. */
+    public long damagedFiles() {
+        return damagedFiles;
+    }
+
     /** Rises whenever a hole may have appeared. */
     long losses() {
         return losses;
@@ -454,6 +508,7 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
         if (range != null && range.span.equals(span) && range.isWritten) {
             drop(range);
             losses++;
+            damagedFiles++;
             LOG.warn(
                     "the feed's events from index " + span.firstIndex() + " to " + range.lastIndex()
                             + " are damaged here, and come from other members instead: " + failure.getMessage(),
@@ -474,6 +529,9 @@ public final class EventLog implements FeedEvents.Sink, LoopPart {
     /** The loop has ended. The other groups of a host go on using the memory. */
     public void close() {
         complete(tailFrom, 0, EMPTY);
+        if (forecast != null) {
+            forecast.onTurn(0, addedBytes, 0);
+        }
         if (writer != null) {
             writer.close();
         }

@@ -21,18 +21,31 @@ public final class EventMemory {
     final int blockLength;
 
     /** The logs that have complete blocks in memory. */
-    final SequencedSet<EventLog> writers = new LinkedHashSet<>();
+    final SequencedSet<Holder> writers = new LinkedHashSet<>();
 
     /** The logs that are filling a block, in the order in which they began. */
-    private final SequencedSet<EventLog> fillers = new LinkedHashSet<>();
+    private final SequencedSet<Holder> fillers = new LinkedHashSet<>();
 
-    private final long limit;
+    final long limit;
+
+    /** The events that the entries still to be applied will probably have. */
+    long expected;
+
     /** The capacity of all blocks except the spare one. */
     private long used;
     /** The part of that which the fillers have. */
     private long inTails;
 
     private @Nullable EventBlock spare;
+
+    /** A replica's log of events. */
+    interface Holder {
+        /** Completes the block that it is filling. */
+        void endTail();
+
+        /** Frees at least one of its complete blocks. */
+        void freeMemory();
+    }
 
     public EventMemory(LimitsConfig limits) {
         limit = limits.maxFeedEventBytes() == 0 ? 1 << 20 : limits.maxFeedEventBytes();
@@ -49,10 +62,10 @@ public final class EventMemory {
      *
      * @param bytes that it must hold. It is up to twice as long
      */
-    EventBlock newTail(EventLog log, int bytes) {
+    EventBlock newTail(Holder log, int bytes) {
         long rounded = Math.max(FIRST_CAPACITY, 2 * Long.highestOneBit(bytes + SLACK - 1L) - SLACK);
         int capacity = Math.max(bytes, (int) Math.min(rounded, blockLength));
-        while (inTails + capacity > limit / 2 && oldestFillerBeside(log) instanceof EventLog oldest) {
+        while (inTails + capacity > limit / 2 && oldestFillerBeside(log) instanceof Holder oldest) {
             oldest.endTail();
         }
         makeRoom(capacity);
@@ -64,8 +77,8 @@ public final class EventMemory {
         return block;
     }
 
-    private @Nullable EventLog oldestFillerBeside(EventLog log) {
-        for (EventLog filler : fillers) {
+    private @Nullable Holder oldestFillerBeside(Holder log) {
+        for (Holder filler : fillers) {
             if (filler != log) {
                 return filler;
             }
@@ -74,7 +87,7 @@ public final class EventMemory {
     }
 
     /** @param isLast whether the log has no new one */
-    void onTailEnded(EventLog log, EventBlock tail, boolean isLast) {
+    void onTailEnded(Holder log, EventBlock tail, boolean isLast) {
         inTails -= tail.capacity();
         if (isLast) {
             fillers.remove(log);
@@ -107,8 +120,8 @@ public final class EventMemory {
         spare = null;
     }
 
-    /** Bytes in use. */
-    public long used() {
-        return used;
+    /** What is neither used nor expected. */
+    long room() {
+        return limit - used - expected;
     }
 }

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Consecutive events that a member has, in one file or one block of memory. Loop thread, except for the volatile fields. */
 final class EventRange {
+    /** The block of a usual file system. */
+    private static final int DISK_BLOCK = 4096;
+
     /** Its file, which may reach beyond {@link #to}. */
     final Span span;
 
@@ -24,6 +27,10 @@ final class EventRange {
         this.block = block;
         to = span.to();
         isWritten = block == null;
+    }
+
+    long diskBytes() {
+        return ((long) span.length() / DISK_BLOCK + 1) * DISK_BLOCK;
     }
 
     /** The last index of which it has events, or knows that there are none. */

@@ -3,7 +3,6 @@ package io.balsa.internal.runtime;
 import io.balsa.codec.BackfillReplyDecoder;
 import io.balsa.codec.BackfillRequestDecoder;
 import io.balsa.internal.core.Raft;
-import io.balsa.internal.feed.CursorRetention;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.request.LoopContext;
@@ -19,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 final class Backfills {
     private final LoopContext context;
     private final Applier applier;
-    private final CursorRetention cursors;
+    private final LogRetention retention;
     /** Null unless the log is being filled up to the restored snapshot. */
     private @Nullable Backfill backfill;
 
     private BooleanSupplier isCopyingEvents = () -> false;
 
-    Backfills(LoopContext context, Applier applier, CursorRetention cursors) {
+    Backfills(LoopContext context, Applier applier, LogRetention retention) {
         this.context = context;
         this.applier = applier;
-        this.cursors = cursors;
+        this.retention = retention;
     }
 
     /** A member that does not vote yet copies the log only after the events, so that it replaces no other before it has both. */
@@ -67,7 +66,7 @@ final class Backfills {
                     .wrap(frame, body, block, version)
                     .snapshotIndex();
             // A new leader may not have applied the entry that opened a cursor yet.
-            long heldFrom = applier.appliedIndex() < index ? raft.firstIndex() : cursors.neededFrom();
+            long heldFrom = applier.appliedIndex() < index ? raft.firstIndex() : retention.heldFrom();
             Backfill.reply(raft, context.links().to(received.sender()), index, heldFrom);
         } else if (received.template() == BackfillReplyDecoder.TEMPLATE_ID
                 && backfill != null

@@ -254,7 +254,13 @@ final class LoopParts {
             return null;
         }
         return add(new NodeSnapshots(
-                context, setup.snapshots, service, applier, names, setup.transferWindows(), setup.sharesDisk));
+                context,
+                setup.snapshots,
+                service,
+                applier,
+                names,
+                setup.transferWindows(),
+                setup.sharesDisk ? setup.eventAccount : null));
     }
 
     private Feed addFeed(GuardedStateMachine machine) {
@@ -283,10 +289,10 @@ final class LoopParts {
                 ? null
                 : new RepairSetup.Compaction(
                         snapshots::usableIndex,
-                        snapshots::heldFrom,
+                        snapshots.retention::heldFrom,
                         snapshots::want,
                         snapshots::fetchOverHole,
-                        snapshots::purgeBefore);
+                        snapshots.retention::purgeBefore);
         RepairSetup setup = new RepairSetup(
                 raft,
                 journal,

@@ -253,7 +253,7 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         parts.cluster.poll();
         parts.probes.poll(applied);
         upkeep += parts.snapshots == null ? 0 : parts.snapshots.poll();
-        parts.applier.events.poll(parts.applier.wholeIndex(), clock.nowNs());
+        parts.applier.events.poll(parts.applier.wholeIndex(), raft.lastIndex(), clock.nowNs());
     }
 
     /** Sends replies and messages, and wakes local callers. What no caller waits for comes after that. */
@@ -366,13 +366,13 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     @Override
     public void compactLog(boolean mayShare) {
         if (parts.snapshots != null) {
-            parts.snapshots.compact(mayShare);
+            parts.snapshots.retention.compact(mayShare);
         }
     }
 
     @Override
     public long snapshotIndex() {
-        return parts.snapshots == null ? 0 : parts.snapshots.newestIndex();
+        return parts.snapshots == null ? 0 : parts.snapshots.retention.newestIndex();
     }
 
     /** Null if the journal cannot be repaired. Loop thread. */

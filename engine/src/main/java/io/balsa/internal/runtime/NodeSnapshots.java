@@ -11,14 +11,12 @@ import io.balsa.internal.divergence.Resolution;
 import io.balsa.internal.divergence.Snapshots;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.eventloop.LoopPart;
-import io.balsa.internal.feed.CursorRetention;
 import io.balsa.internal.feed.FeedSnapshots;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.peer.TransferWindows;
 import io.balsa.internal.request.LoopContext;
 import io.balsa.internal.snapshot.DivergedSnapshots;
-import io.balsa.internal.snapshot.FullDiskSnapshots;
 import io.balsa.internal.snapshot.HoldRequests;
 import io.balsa.internal.snapshot.LogHolds;
 import io.balsa.internal.snapshot.LostState;
@@ -45,14 +43,14 @@ import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.Flushable;
 import java.util.List;
-import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Snapshots in the turn of a node: when one is taken, what of the log may go, and who needs one or gives one. Loop thread. */
+/** Snapshots in the turn of a node: when one is taken, and who needs one or gives one. Loop thread. */
 final class NodeSnapshots
         implements SnapshotFetch.Target, SnapshotTaker.Owner, SnapshotOffers.Permission, Snapshots, LoopPart {
     /** Election timeouts after which a member that fetches a snapshot, has the whole log and falls silent is given up. While it works on a piece, it reports once in each election timeout. */
@@ -72,19 +70,13 @@ final class NodeSnapshots
     private final LongSupplier ids;
     private final BackgroundTasks tasks;
     final SnapshotTaker taker;
-    private final LogHolds holds;
     private final SnapshotSource source;
-    private final IntConsumer abortTransfer;
     private final SnapshotOffers offers;
     private final SnapshotFetch fetch;
-    private final CursorRetention cursors;
-    private final DiskReport disk;
-    private final boolean sharesDisk;
+    final LogRetention retention;
     final FeedSnapshots readers;
     final Backfills backfills;
     private final UsableSnapshots usable;
-    private long purgedBefore = 1;
-    private long eventBytes;
     /** Of the last snapshot that an outdated replica has stored without restoring it; 0 for none. */
     private long skippedTo;
     /** Null unless this node has no state. */
@@ -100,9 +92,6 @@ final class NodeSnapshots
     /** Null unless a snapshot that is deferred for an upgrade was taken for fenced members. */
     private @Nullable RepairSnapshots forRepair;
 
-    /** Null while the disk has room. */
-    private @Nullable FullDiskSnapshots whileFull;
-
     NodeSnapshots(
             LoopContext context,
             SnapshotSetup setup,
@@ -110,8 +99,7 @@ final class NodeSnapshots
             Applier applier,
             LongSupplier ids,
             TransferWindows windows,
-            boolean sharesDisk) {
-        this.sharesDisk = sharesDisk;
+            @Nullable LongConsumer sharedAccount) {
         this.context = context;
         this.applier = applier;
         this.resolution = applier.divergence.resolution;
@@ -123,17 +111,15 @@ final class NodeSnapshots
         usable = new UsableSnapshots(store, tasks);
         taker = new SnapshotTaker(store, service, tasks, setup.config(), usable, this);
         long electionNs = context.raftConfig().electionTimeoutNs();
-        holds = new LogHolds(raft(), store, tasks, setup.config(), electionNs);
+        LogHolds holds = new LogHolds(raft(), store, tasks, setup.config(), electionNs);
         var rate = new TransferRate(
                 setup.config().transferRate(), context.raftConfig().electionTimeoutNs());
         source = new SnapshotSource(raft(), store, tasks, context.links(), usable, holds, rate, taker::want);
-        abortTransfer = source::abort;
         offers = new SnapshotOffers(store, tasks, context.links(), source, usable, this, heartbeatNs, setup.config());
-        cursors = new CursorRetention(context.raft(), service, setup.config());
-        applier.events.holdFrom(cursors::neededFrom);
-        backfills = new Backfills(context, applier, cursors);
-        disk = new DiskReport(context, store, sharesDisk);
         readers = new FeedSnapshots(store, tasks, usable::onFailure);
+        retention =
+                new LogRetention(context, service, applier, setup, taker, holds, source::abort, readers, sharedAccount);
+        backfills = new Backfills(context, applier, retention);
         fetch = new SnapshotFetch(store, service, tasks, context.links(), windows, usable, this, context.raftConfig());
         applier.divergence.repairWith(this);
         if (service.isDiscarded()) {
@@ -273,7 +259,7 @@ final class NodeSnapshots
     /** Only for as long as the log after that snapshot is kept. */
     @Override
     public boolean needsOlderSnapshot() {
-        return applier.divergence.needsOlderSnapshot() && cursors.limitSinceStart(0) <= taker.neededFrom();
+        return applier.divergence.needsOlderSnapshot() && retention.mayKeepOlderLog();
     }
 
     @Override
@@ -300,20 +286,9 @@ final class NodeSnapshots
         }
     }
 
-    /** Last index that the newest snapshot reflects; 0 for none. Any thread. */
-    long newestIndex() {
-        List<SnapshotHead> kept = store.list();
-        return kept.isEmpty() ? 0 : kept.getFirst().index();
-    }
-
-    /** The same for the newest one that is not known to be unreadable. */
+    /** Last index of the newest snapshot that is not known to be unreadable; 0 for none. */
     long usableIndex() {
         return usable.newestIndex();
-    }
-
-    /** The lowest index that a cursor holds; {@link Long#MAX_VALUE} for none. */
-    long heldFrom() {
-        return cursors.neededFrom();
     }
 
     /** After a turn's commands were applied. @return how much there was to do */
@@ -321,12 +296,9 @@ final class NodeSnapshots
         long nowNs = context.clock().nowNs();
         int work = tasks.poll();
         backfills.poll(nowNs);
-        countApplied(nowNs);
-        if (cursors.needsSnapshot(newestIndex())) {
-            taker.want();
-        }
+        retention.count(nowNs);
         // A member that catches up from the log can decide a dispute. One that copies this state only repeats it.
-        offers.keepLogFrom(applier.divergence.isUndecided() ? 0 : cursors.neededFrom());
+        offers.keepLogFrom(applier.divergence.isUndecided() ? 0 : retention.heldFrom());
 
         requests.beginOrRefuse(taker, service, applier.appliedIndex(), lost != null);
         if (context.raft().isTermDurable() && backfills.isIdle() && skippedTo == 0 && !mustWait()) {
@@ -346,23 +318,10 @@ final class NodeSnapshots
             lost.poll(nowNs);
         }
         publishCounts();
-        purge(nowNs);
-        purgeEvents();
+        applier.divergence.pollWitnesses();
+        retention.purge(nowNs, skippedTo);
         resumeEvents();
-        disk.update(
-                service.feed(),
-                whileFull != null && taker.isSupported() ? applier.appliedIndex() + 1 : taker.neededFrom(),
-                nowNs);
         return work;
-    }
-
-    private void countApplied(long nowNs) {
-        long appliedBytes = applier.takeAppliedBytes() + applier.events.addedBytes() - eventBytes;
-        eventBytes = applier.events.addedBytes();
-        taker.onApplied(appliedBytes);
-        compactIfFull(nowNs);
-        cursors.onApplied(applier.wholeIndex(), appliedBytes);
-        holds.onApplied(applier.wholeIndex(), appliedBytes);
     }
 
     private boolean mustWait() {
@@ -405,25 +364,6 @@ final class NodeSnapshots
                 && !(areDeferred() && forRepair.poll(nowNs, raft().firstIndex(), applier.divergence::isFenced))) {
             forRepair = null;
         }
-    }
-
-    /** Makes a snapshot due, or on a full disk takes as many as free the whole log. */
-    void compact(boolean mayShare) {
-        if (!context.raft().diskSpace().isFull()) {
-            taker.makeDue(mayShare);
-        } else if (whileFull == null) {
-            whileFull = new FullDiskSnapshots(store, taker);
-        }
-    }
-
-    /** A group waits until its host calls {@link #compact}: thousands of small snapshots would need more room than they free. */
-    private void compactIfFull(long nowNs) {
-        if (!context.raft().diskSpace().isFull() || sharesDisk && whileFull == null) {
-            whileFull = null;
-            return;
-        }
-        whileFull = whileFull == null ? new FullDiskSnapshots(store, taker) : whileFull;
-        whileFull.poll(nowNs, applier.appliedIndex());
     }
 
     /** Whether no snapshot is being sent, fetched or replaced, or waits to pause. One that is being written needs no turn until it is done. */
@@ -470,43 +410,6 @@ final class NodeSnapshots
         return raft.headAt(index, applier.clusterTimeMs(), applier.divergence.newSnapshotId(index, ids.getAsLong()));
     }
 
-    private void purge(long nowNs) {
-        applier.divergence.pollWitnesses();
-        long neededFrom = taker.neededFrom();
-        neededFrom = Math.min(neededFrom, Math.min(cursors.neededFrom(), cursors.limit(readers.neededFrom())));
-        if (!holds.isEmpty()) {
-            holds.poll(nowNs, newestIndex());
-        }
-        holds.limit(nowNs, neededFrom, taker.newestBytes(), abortTransfer);
-        context.counters().set(Counter.HOLDING_MEMBER, holds.holdingMember());
-        context.counters().set(Counter.MEMBER_HELD_ENTRIES, holds.heldEntries());
-        neededFrom = Math.min(neededFrom, holds.neededFrom());
-        boolean isRepeated = whileFull != null
-                && neededFrom == purgedBefore
-                && neededFrom > context.raft().firstIndex()
-                && whileFull.repeatsPurge(context.clock().nowNs());
-        neededFrom = Math.min(neededFrom, cursors.limitSinceStart(applier.divergence.neededFrom()));
-        if (skippedTo > 0) {
-            // Its cursors and checks are those of a state that the log has left behind.
-            // It applies nothing, so it could not limit a hold, and keeps no log for other members.
-            neededFrom = Math.min(taker.neededFrom(), skippedTo + 1);
-        }
-        // Snapshots that were fetched, and that the state machine does not have yet, may reach further than the log.
-        if ((neededFrom > purgedBefore || isRepeated)
-                && neededFrom <= context.raft().commitIndex() + 1) {
-            purgedBefore = neededFrom;
-            purgeBefore(neededFrom);
-        }
-    }
-
-    /** Events go with their entries. The log is purged in whole segments, so they go earlier if a segment has too many, or the disk is full. */
-    private void purgeEvents() {
-        long early = raft().diskSpace().isFull() ? purgedBefore : Math.min(purgedBefore, cursors.limitSinceStart(0));
-        if (raft().backfillTarget() == null) {
-            applier.events.purgeBefore(Math.max(raft().firstIndex(), Math.min(early, cursors.neededFrom())));
-        }
-    }
-
     private boolean discardEvents() {
         return applier.events.discardFrom(Math.min(applier.divergence.suspectFrom(), applier.wholeIndex() + 1));
     }
@@ -527,14 +430,9 @@ final class NodeSnapshots
         applier.divergence.onSnapshot(applier.appliedIndex());
         FeedEvents state = service.feed().events();
         boolean isQuietStored = state.isRequested() || service.clusterVersion() >= RuleVersions.STORED_EVENTS;
-        boolean isHeld = cursors.neededFrom() != Long.MAX_VALUE;
+        boolean isHeld = retention.heldFrom() != Long.MAX_VALUE;
         var events = applier.events.onSnapshot(applier.appliedIndex(), isQuietStored, isHeld);
-        return raft().diskSpace().isFull() && cursors.neededFrom() >= state.quietFrom() ? null : events;
-    }
-
-    void purgeBefore(long index) {
-        context.raft().purgeBefore(index);
-        cursors.onPurged();
+        return raft().diskSpace().isFull() && retention.heldFrom() >= state.quietFrom() ? null : events;
     }
 
     /**

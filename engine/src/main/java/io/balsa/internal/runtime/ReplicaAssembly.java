@@ -33,6 +33,7 @@ import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.Transport;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,7 @@ public final class ReplicaAssembly {
     AdmissionConfig admission = AdmissionConfig.DEFAULT;
     Set<String> feedReaders = Set.of();
     boolean sharesDisk;
+    LongConsumer eventAccount = _ -> {};
 
     LoadLimit.@Nullable Host host;
     Surroundings.@Nullable Host groupHost;
@@ -133,6 +135,12 @@ public final class ReplicaAssembly {
     /** Other replicas use the same disk, so this one takes no snapshots on its own to free a full disk. */
     public ReplicaAssembly sharedDisk() {
         sharesDisk = true;
+        return this;
+    }
+
+    /** For a {@link #sharedDisk}: gets the bytes of this replica's stored events in each turn. */
+    public ReplicaAssembly eventAccount(LongConsumer account) {
+        eventAccount = account;
         return this;
     }
 

@@ -18,6 +18,7 @@ final class Room {
     /** The most that was free since {@link #forget}. */
     private long mostFreeBytes;
 
+    private boolean wasShort;
     private boolean isAsking;
     private boolean isFailing;
     private long askedAtBytes;
@@ -37,7 +38,13 @@ final class Room {
             askedAtNs = nowNs;
             tasks.submit(store::freeBytes, this::know, this::failed);
         }
-        return !isAsking && config.isShort(freeBytes, snapshotBytes);
+        wasShort = isAsking ? wasShort : config.isShort(freeBytes, snapshotBytes);
+        return !isAsking && wasShort;
+    }
+
+    /** The last answer of the disk, also after {@link #forget}. */
+    boolean wasShort() {
+        return wasShort;
     }
 
     /**

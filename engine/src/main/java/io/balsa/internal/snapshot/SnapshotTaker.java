@@ -490,6 +490,11 @@ public final class SnapshotTaker {
         return awaitsRetry;
     }
 
+    /** Whether the disk had less than {@code min-free-space} when it was last asked. */
+    public boolean isShortOfRoom() {
+        return room.wasShort();
+    }
+
     /** False once the state machine has declined to give one. */
     public boolean isSupported() {
         return !isWithout;

@@ -205,6 +205,12 @@ final class DiskReserve {
             }
 
             @Override
+            public boolean releaseForEvents(IOException failure) {
+                // Like the entries in flight. They leave what votes and a few commands need.
+                return onFailure(failure) && (pool.clear() || log.release(floor / 4 + PreparedFile.SLICE, 3 * floor));
+            }
+
+            @Override
             public void onWritingEnded() {
                 if (isSnapshotReserveInUse) {
                     isSnapshotReserveInUse = false;

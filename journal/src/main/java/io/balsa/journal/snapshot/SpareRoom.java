@@ -1,6 +1,7 @@
 package io.balsa.journal.snapshot;
 
 import io.balsa.journal.errors.DiskShortage;
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,11 @@ public record SpareRoom(LongSupplier bytes, Runnable release, Owner owner) {
             }
 
             @Override
+            public boolean releaseForEvents(IOException failure) {
+                return owner.releaseForEvents(failure);
+            }
+
+            @Override
             public void onWritingEnded() {
                 owner.onWritingEnded();
             }
@@ -55,6 +61,11 @@ public record SpareRoom(LongSupplier bytes, Runnable release, Owner owner) {
         /** What the disk lacks while the journal counts it as full; null while it has room. */
         default @Nullable DiskShortage shortage() {
             return null;
+        }
+
+        /** A write of events has failed. If space is lacking, the disk counts as full, and the log's reserve gives some. @return whether to try again */
+        default boolean releaseForEvents(IOException failure) {
+            return false;
         }
 
         /** A snapshot file has stopped growing, so released room may be taken back. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * and asks groups with long, old logs for snapshots. If the remaining log exceeds its limit, everything needed in its older half is copied
  * forward, and a second survey follows. On a full disk a {@link ReclaimPlan} decides what is copied.
  *
- * <p>The oldest block that a group needs never decreases, so a survey may be spread over many rounds.
+ * <p>The groups' events have files of their own, and count as log here. The oldest block that a group needs never decreases, so a survey may be spread over many rounds.
  */
 final class Compactor {
     private static final int GROUPS_PER_STEP = 256;
@@ -62,6 +62,7 @@ final class Compactor {
     private long purgedBefore;
     private int copies;
     private long liveBytes;
+    private long eventBytes;
     /** Bytes that became garbage, and so are a reason for a survey even if nothing is written. */
     private long freedBytes;
 
@@ -105,6 +106,11 @@ final class Compactor {
     void addLiveBytes(long change) {
         liveBytes += change;
         freedBytes += Math.max(0, -change);
+    }
+
+    void addEventBytes(long change) {
+        eventBytes += change;
+        size.addEvents(Math.max(0, change));
     }
 
     /** Copies all that is needed up to that block forward, and purges the log. The copies find the holes of the groups. */
@@ -164,7 +170,7 @@ final class Compactor {
                     groups.removeIf(GroupJournal::isDeleted);
                     deletedGroups = 0;
                 }
-                if (!isSurveyDue && size.totalBytes() - surveyedAtBytes + freedBytes < retainedBytes / SURVEYS) {
+                if (!isSurveyDue && size.totalWithEvents() - surveyedAtBytes + freedBytes < retainedBytes / SURVEYS) {
                     return 0;
                 }
                 isSurveyDue = false;
@@ -193,11 +199,11 @@ final class Compactor {
         cursor = 0;
         hasMoved = isAfterMove;
         // What compaction itself wrote does not count towards the next survey, so an idle host comes to rest.
-        surveyedAtBytes = size.totalBytes() + writer.bufferedBytes();
+        surveyedAtBytes = size.totalWithEvents() + writer.bufferedBytes();
         freedBytes = 0;
         if (writer.isDiskFull() && plan == null) {
             long least = settings.retainedBytes() / LEAST_RETAINED_DIVISOR;
-            retainedBytes = Math.clamp(size.bytesFrom(purgedBefore) / 2, least, retainedBytes);
+            retainedBytes = Math.clamp((size.bytesFrom(purgedBefore) + eventBytes) / 2, least, retainedBytes);
         }
         plan = writer.isDiskFull() ? new ReclaimPlan(size, underlying.firstIndex()) : null;
         oldBefore = size.blockAtDistance(retainedBytes / 4);
@@ -218,7 +224,7 @@ final class Compactor {
             Extents extents = group.state().extents();
             if (plan != null) {
                 plan.add(group);
-            } else if (extents.bytes() >= settings.snapshotBytes() && extents.oldestBlock() < oldBefore) {
+            } else if (group.keptBytes() >= settings.snapshotBytes() && extents.oldestBlock() < oldBefore) {
                 snapshotsWanted.offerInt(group.id());
             }
         }
@@ -238,7 +244,7 @@ final class Compactor {
         for (int left = groups.size(); left > 0 && asked < FULL_SNAPSHOTS; left--) {
             snapshotCursor = (snapshotCursor + 1) % groups.size();
             GroupJournal group = groups.get(snapshotCursor);
-            if (group.state().extents().bytes() > settings.snapshotBytes() / FULL_SNAPSHOT_DIVISOR) {
+            if (group.keptBytes() > settings.snapshotBytes() / FULL_SNAPSHOT_DIVISOR) {
                 snapshotsWanted.offerInt(group.id());
                 asked++;
             }
@@ -258,7 +264,7 @@ final class Compactor {
         if (hasMoved || !mayCopy()) {
             return;
         }
-        boolean isTooLong = size.bytesFrom(purgedBefore) > limitBytes();
+        boolean isTooLong = size.bytesFrom(purgedBefore) + eventBytes > limitBytes();
         if (plan != null) {
             reclaim(plan);
         } else if (isTooLong || isEvacuating()) {
@@ -293,7 +299,7 @@ final class Compactor {
     }
 
     private long limitBytes() {
-        return Math.max(retainedBytes, SPACE_FACTOR * (liveBytes + tombstones.liveBytes()));
+        return Math.max(retainedBytes, SPACE_FACTOR * (liveBytes + tombstones.liveBytes()) + eventBytes);
     }
 
     private void move() {

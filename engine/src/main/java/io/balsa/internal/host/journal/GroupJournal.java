@@ -52,6 +52,7 @@ final class GroupJournal implements Journal {
     private long reportedPosition;
     private long notesBlock;
     private long countedLiveBytes;
+    private long eventBytes;
     private boolean isDirty;
     private boolean isSignalled;
     private boolean isClosed;
@@ -413,6 +414,20 @@ final class GroupJournal implements Journal {
         close();
         snapshots = null; // Its damage listener leads to the state machine.
         countLiveBytes();
+        countEvents(0);
+    }
+
+    void countEvents(long storedBytes) {
+        long bytes = isDeleted ? 0 : storedBytes;
+        if (bytes != eventBytes) {
+            shared.compactor().addEventBytes(bytes - eventBytes);
+            eventBytes = bytes;
+        }
+    }
+
+    /** What its snapshots could free: its entries and their events. */
+    long keptBytes() {
+        return state.extents().bytes() + eventBytes;
     }
 
     private long logChanged() {

@@ -9,7 +9,11 @@ final class LogSize {
     /** The bytes written before each of {@link #blocks}. */
     private final LongArrayList offsets = new LongArrayList();
 
+    /** The bytes of events that were stored before each of them. */
+    private final LongArrayList eventOffsets = new LongArrayList();
+
     private long totalBytes;
+    private long eventBytes;
     private boolean isStepDue = true;
 
     LogSize(long stepBytes) {
@@ -18,12 +22,27 @@ final class LogSize {
 
     /** Counts blocks of that total length, of which the first has that index. */
     void add(long block, int length) {
-        if (isStepDue || totalBytes - offsets.getLong(offsets.size() - 1) >= stepBytes) {
+        if (isStepDue || distanceWithEvents(offsets.size() - 1) >= stepBytes) {
             isStepDue = false;
             blocks.addLong(block);
             offsets.addLong(totalBytes);
+            eventOffsets.addLong(eventBytes);
         }
         totalBytes += length;
+    }
+
+    /** The groups have stored so many more bytes of events. */
+    void addEvents(long bytes) {
+        eventBytes += bytes;
+    }
+
+    /** As {@link #totalBytes}, and all that was stored of events. */
+    long totalWithEvents() {
+        return totalBytes + eventBytes;
+    }
+
+    private long distanceWithEvents(int step) {
+        return totalWithEvents() - offsets.getLong(step) - eventOffsets.getLong(step);
     }
 
     /** All bytes replayed and appended in this process. */
@@ -55,10 +74,10 @@ final class LogSize {
         return 0;
     }
 
-    /** A block such that all before it are at least that far from the end; 0 if the log is shorter. */
+    /** A block such that all before it are at least that far from the end; 0 if the log is shorter. The events stored meanwhile count. */
     long blockAtDistance(long bytes) {
         for (int at = blocks.size() - 1; at >= 0; at--) {
-            if (totalBytes - offsets.getLong(at) >= bytes) {
+            if (distanceWithEvents(at) >= bytes) {
                 return blocks.getLong(at);
             }
         }
@@ -69,6 +88,7 @@ final class LogSize {
         while (blocks.size() > 1 && blocks.getLong(1) <= block) {
             blocks.removeAt(0);
             offsets.removeAt(0);
+            eventOffsets.removeAt(0);
         }
     }
 }

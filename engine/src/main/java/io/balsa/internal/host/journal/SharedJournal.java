@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -195,6 +196,11 @@ public final class SharedJournal implements AutoCloseable {
         compactor.add(group);
         group.countLiveBytes();
         return group;
+    }
+
+    /** Takes the bytes of a group's stored events, which compaction counts as part of its log. */
+    public LongConsumer eventAccount(int groupId) {
+        return groups.get(groupId) instanceof GroupJournal group ? group::countEvents : _ -> {};
     }
 
     /** The store that holds those of all groups; null for none. */

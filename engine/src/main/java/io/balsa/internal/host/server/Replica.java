@@ -238,6 +238,7 @@ public final class Replica extends RunQueue.Item {
                         shard.setup.clocks())
                 .bufferPool(shard.pool)
                 .sharedDisk()
+                .eventAccount(shard.setup.journal().eventAccount(spec.id()))
                 .admission(config.section(AdmissionConfig.class), isCatalogue() ? null : shard.load)
                 .feedReaders(config.section(SecurityConfig.class).feedReaders())
                 .clientBudget(shard.clientBudget)

@@ -12,6 +12,7 @@ import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.config.BalsaConfig;
+import io.balsa.config.HostConfig;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.eventloop.Clocks;
@@ -54,6 +55,10 @@ final class TurnedHosts {
     static final byte ADD_LATER = 2;
     /** The replica that leads throws. */
     static final byte POISON = 3;
+    /** Publishes one event of {@link #PUBLISHED_BYTES}. */
+    static final byte PUBLISH = 4;
+
+    static final int PUBLISHED_BYTES = 4_000;
 
     final MemoryNetwork network = new MemoryNetwork();
     final Map<Integer, Host> up = new TreeMap<>();
@@ -120,7 +125,8 @@ final class TurnedHosts {
             shard = new Shard(
                     new HostSetup(
                             ownSettings.isEmpty() ? config(id) : config(id).with(ownSettings),
-                            SharedJournal.open(journal, SharedJournal.Settings.DEFAULT),
+                            SharedJournal.open(
+                                    journal, Shard.journalSettings(config(id).section(HostConfig.class))),
                             journal.recovered().incarnation(),
                             transport,
                             spec -> counts.compute(
@@ -200,6 +206,9 @@ final class TurnedHosts {
             host.beforeApply.run();
             switch (command.buffer().getByte(command.offset())) {
                 case ADD -> value++;
+                case PUBLISH ->
+                    requireNonNull(effects)
+                            .publish("topic", new UnsafeBuffer(new byte[PUBLISHED_BYTES]), 0, PUBLISHED_BYTES);
                 case ADD_LATER -> requireNonNull(effects).schedule(command.index(), command.clusterTimeMs() + 3_000);
                 default -> {
                     if (host.isPoisoned) {
