@@ -39,6 +39,9 @@ public enum Condition {
         /** Rule 64: load slows the syncs of a host, and a transfer of all its groups would add to it. */
         boolean explainsSlowSync();
 
+        /** Rule 64: how long a request to another member and its reply wait for turns, if its host is as busy as this one. */
+        long exchangeNs();
+
         /** Orders equal members differently in each group, so that the leaderships of one host go to all others evenly. */
         int order(int member);
     }

@@ -349,8 +349,14 @@ final class RaftState {
         timer.hasten(nowNs, stepsBelowHighestPriority, HEARTBEATS_OF_GRACE * config.heartbeatIntervalNs());
     }
 
+    /** On a busy host, the turns that a campaign needs must not use up its time: it would always be given up just before its votes arrive. */
     void resetCampaignTimer() {
-        timer.resetForNextCampaign(nowNs, stepsBelowHighestPriority);
+        timer.resetForNextCampaign(nowNs + exchangeNs(), stepsBelowHighestPriority);
+    }
+
+    /** As {@link Condition.Hosts#exchangeNs}; 0 on a node. */
+    long exchangeNs() {
+        return hosts == null ? 0 : hosts.exchangeNs();
     }
 
     /** Elections do not wait for members that are silent, fenced or outdated. */

@@ -134,7 +134,8 @@ final class Transfer {
     /** A successor that was told at the last moment gets time to campaign. It would lose to the commands taken meanwhile, and still end this term. */
     private boolean isOverdue() {
         return state.nowNs() - sinceNs > state.config.electionTimeoutNs()
-                && (!isAsked || state.nowNs() - firstAskedAtNs > state.config.heartbeatIntervalNs());
+                && (!isAsked
+                        || state.nowNs() - firstAskedAtNs > state.config.heartbeatIntervalNs() + state.exchangeNs());
     }
 
     /** A member that was asked for by name gets a moment, because its last report may be out of date. */
@@ -146,12 +147,14 @@ final class Transfer {
                 && next.answeredAtNs() - sinceNs > state.config.heartbeatIntervalNs();
     }
 
-    /** A successor that campaigns answers no more appends of this term. One that still does is shutting down, or may not campaign. */
+    /**
+     * A successor that campaigns answers no more appends of this term. One that still does is shutting down, or may not campaign. On a busy host it may
+     * also wait for its turn, and a second successor would split the vote.
+     */
     private boolean hasDeclined() {
         Progress next = progress.find(successor);
-        return isAsked
-                && next != null
-                && next.heardAtNs() - firstAskedAtNs > Ranks.MOST_UNANSWERED * state.config.heartbeatIntervalNs();
+        long limitNs = Ranks.MOST_UNANSWERED * state.config.heartbeatIntervalNs() + state.exchangeNs();
+        return isAsked && next != null && next.heardAtNs() - firstAskedAtNs > limitNs;
     }
 
     /** The penalty is cleared once the member has led. One that declines, or cannot win, is passed over the next time. */

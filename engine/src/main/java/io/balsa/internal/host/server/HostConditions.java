@@ -42,6 +42,11 @@ record HostConditions(int groupId, Catalogue catalogue, HostLinks hosts, SyncTim
     }
 
     @Override
+    public long exchangeNs() {
+        return hosts.exchangeNs();
+    }
+
+    @Override
     public int order(int member) {
         return Hashing.hash(Hashing.compoundKey(groupId, member));
     }

@@ -576,6 +576,10 @@ final class HostLinks implements Quiescence.Hosts {
         return load.explainsSlowSync();
     }
 
+    long exchangeNs() {
+        return load.exchangeNs();
+    }
+
     /** Whether that is another host of the catalogue. */
     boolean isPeer(int id) {
         return byId.containsKey(id);

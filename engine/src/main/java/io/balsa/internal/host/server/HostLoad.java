@@ -104,6 +104,11 @@ final class HostLoad implements LoadLimit.Host {
         return aboveLimitNs > maxDelayNs && roundNs - appliedAtNs <= waitNs;
     }
 
+    /** How long the turns of a command or a vote wait together; 0 unless the host is busy. */
+    long exchangeNs() {
+        return isBusy() ? TURNS_PER_COMMAND * Math.min(Math.max(waitNs, delayNs), longestQueueNs()) : 0;
+    }
+
     /** The shortest time after which a replica without work gets another turn. */
     long shortestTickNs() {
         return isBusy() ? Math.min(2 * delayNs, config.electionTimeoutNs() / 2) : 0;
