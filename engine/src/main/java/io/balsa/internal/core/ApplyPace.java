@@ -136,6 +136,11 @@ final class ApplyPace {
                 && change.awaits(peer.id);
     }
 
+    /** Whether commands would wait for a member's backlog if it led. */
+    boolean lags(Progress peer) {
+        return lags(peer, peer.commandCostNs);
+    }
+
     private boolean lags(Progress peer, long commandNs) {
         long lagNs = (state.commitIndex() - Math.min(peer.matchIndex(), peer.appliedIndex)) * commandNs;
         return peer.applyState != ApplyState.READY || lagNs > state.config.maxApplyLagNs() / LAG_DIVISOR;

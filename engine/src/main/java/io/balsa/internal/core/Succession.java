@@ -187,7 +187,10 @@ final class Succession {
                 : ranks.hasRank(peer) && ranks.conditionOf(peer).isBetterThan(own);
     }
 
-    /** A leader's condition worsens only after a limit has passed, so only a priority needs a delay here. */
+    /**
+     * A leader's condition worsens only after a limit has passed, so only a priority needs a delay here. It also waits until the member has caught up: a
+     * ready one may still lag by {@code max-apply-lag}, and would serve nobody for that long.
+     */
     private boolean isSuccessor(Progress peer) {
         long delayNs = state.config.changes().priorityDelayNs();
         boolean hasLasted = delayNs > 0 && state.nowNs() - peer.betterSinceNs > delayNs;
@@ -195,7 +198,8 @@ final class Succession {
         return isBetter(peer)
                 && !awaitsChange()
                 && !keepsTurnFrom(peer)
-                && (own != Condition.FIT || (hosts == null ? hasLasted : hosts.isSteady(peer.id)));
+                && (own != Condition.FIT
+                        || (!pace.lags(peer) && (hosts == null ? hasLasted : hosts.isSteady(peer.id))));
     }
 
     /** If all members are slow as leaders, all have penalties. Each leadership then lasts twice as long as that member's last one. */
