@@ -44,6 +44,15 @@ public final class CallCost {
         bytes = (float) (kept * bytes + resultBytes);
     }
 
+    /** Adds the samples of another, which is left without any. */
+    public void takeFrom(CallCost other) {
+        calls += other.calls;
+        ownNs += other.ownNs;
+        withGapsNs += other.withGapsNs;
+        bytes += other.bytes;
+        other.calls = other.ownNs = other.withGapsNs = other.bytes = 0;
+    }
+
     /** Until then, all costs are 0. */
     public boolean isMeasured() {
         return calls > 0;

@@ -55,6 +55,11 @@ public final class QueueDelay {
     /** Something has left the queue, or has entered it while it was empty. */
     public void onProgress(long nowNs) {
         progressAtNs = nowNs;
+        if (isTiming() && !hasBase && !isTimedSmall) {
+            // The first round has a queue of its own, except for what leaves it first.
+            baseNs = nowNs - timedAtNs;
+            hasBase = true;
+        }
     }
 
     public boolean isTiming() {
@@ -99,6 +104,23 @@ public final class QueueDelay {
             isTimedSmall = false;
             timedUnits = mostUnits;
         }
+    }
+
+    /** Before {@link #end}. So many units have passed during the round. */
+    public void countAtLeast(long units) {
+        timedUnits = Math.max(timedUnits, units);
+    }
+
+    /**
+     * Before {@link #end}. How many units would make a round long, if they have delayed this one; else {@link Long#MAX_VALUE}. It is no less than the
+     * units of this round, which may have met a stall.
+     *
+     * @param mostUnitNs a round that its units cannot explain at this cost has waited for something else
+     */
+    public long unitsOfLongRound(long nowNs, long mostUnitNs) {
+        long tookNs = nowNs - timedAtNs;
+        boolean isDelayed = hasBase && tookNs - baseNs > delayNs && tookNs - baseNs < timedUnits * mostUnitNs;
+        return isDelayed ? (long) (timedUnits * Math.max(1, (2.0 * baseNs + delayNs) / tookNs)) : Long.MAX_VALUE;
     }
 
     /** What is timed has left the queue. */

@@ -64,6 +64,13 @@ final class AdmittedCommands {
         }
     }
 
+    /** The term is over, so these commands may be replaced. */
+    void abandon() {
+        for (Run run : runs) {
+            run.sender.onDropped(run.lastIndex - run.firstIndex + 1);
+        }
+    }
+
     /** The length of the queue as admission sees it, which is longer while a member catches up. */
     long paced(long queuedNs, boolean isCatchingUp, long nowNs) {
         long pacedNs = isPaced && isCatchingUp ? Math.max(queuedNs, pacedUntilNs - nowNs) : queuedNs;

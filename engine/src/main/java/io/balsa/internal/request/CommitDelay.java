@@ -28,6 +28,9 @@ final class CommitDelay {
     private long timedAtNs;
     private long timedBytes;
 
+    /** Since the last round ended, or nothing was uncommitted. */
+    private long forwardedBytes;
+
     // Of the bytes in flight on its host, in the round that is timed and in the one before.
     private double timedShare = 1;
     private double lastShare = 1;
@@ -56,6 +59,8 @@ final class CommitDelay {
         if (isFirst) {
             queue.cancel();
         } else if (queue.isTiming() && raft.commitIndex() >= timedIndex) {
+            queue.countAtLeast(forwardedBytes);
+            forwardedBytes = 0;
             queue.end(nowNs);
             uncommittedSinceNs = timedAtNs;
         }
@@ -76,6 +81,12 @@ final class CommitDelay {
         term = raft.term();
         lastIndex = raft.lastIndex();
         commitIndex = raft.commitIndex();
+        forwardedBytes = isFirst || commitIndex == lastIndex ? 0 : forwardedBytes;
+    }
+
+    /** A follower's acknowledgements wait behind the requests that it forwards. A round that has carried these too must not make a byte seem costly. */
+    void onForwarded(int length) {
+        forwardedBytes += length;
     }
 
     private double shareOf(long bytes) {

@@ -9,6 +9,7 @@ import io.balsa.internal.eventloop.WorkCost;
 import io.balsa.internal.request.QueueLimit.Verdict;
 import io.balsa.internal.request.SenderQueue.Account;
 import io.balsa.internal.statemachine.Service;
+import io.balsa.spi.EntryFrame;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,11 @@ public final class LoadLimit implements LoopPart {
     private final CommitDelay commits;
 
     // Null without senders, because a host has very many loops.
-    private @Nullable AdmittedCommands commands;
+    private @Nullable QueueLimit commandLimit;
     private @Nullable QueueLimit reads;
+
+    /** Null unless this node has admitted commands in this term. The accounts in {@link #commandLimit} outlast it. */
+    private @Nullable AdmittedCommands commands;
 
     /** From the question of a read until it may be answered; null while {@link #reads} is idle. */
     private @Nullable RecentMedian readRounds;
@@ -86,12 +90,15 @@ public final class LoadLimit implements LoopPart {
         timers.poll();
         if (commands != null) {
             commands.onApplied(appliedIndex.getAsLong(), nowNs);
-            commands.limit.advance(nowNs);
             if (context.isLeader() && commands.followers.isBefore(appliedIndex.getAsLong())) {
                 commands.followers.onApplied(appliedIndex.getAsLong(), commandCost, replication.majorityCostNs());
             }
-            commands = commands.term == raft.term() && commands.limit.senders.hasSenders() ? commands : null;
         }
+        if (commandLimit != null) {
+            commandLimit.advance(nowNs);
+            commandLimit = commandLimit.senders.hasSenders() ? commandLimit : null;
+        }
+        forgetEndedTerm();
         if (reads != null) {
             reads.advance(nowNs);
             reads = reads.senders.hasSenders() ? reads : null;
@@ -113,12 +120,18 @@ public final class LoadLimit implements LoopPart {
         readStall.poll(readsDone, unusedNs);
     }
 
-    /** Within a slice: the entry or command at that index is next. */
-    public void beforeApplying(long index) {
-        commandCost.chargeTo(
-                commands == null
-                        ? null
-                        : commands.senderOf(index, context.clock().nowNs()));
+    /** Within a slice: that entry is next, from that index on. Every member measures, so that a new leader knows its senders. */
+    public void beforeApplying(EntryFrame entry, long index) {
+        Account payer = commands == null
+                ? null
+                : commands.senderOf(index, context.clock().nowNs());
+        if (payer == null && (entry.isCommand() || entry.isOnce())) {
+            // A client chooses what stands for the session in a command without one, so their number needs a limit.
+            payer = commandLimit()
+                    .senders
+                    .accountOfSession(entry.session(), 2 * context.limits().maxClients());
+        }
+        commandCost.chargeTo(payer);
     }
 
     /**
@@ -156,21 +169,24 @@ public final class LoadLimit implements LoopPart {
     }
 
     /**
-     * On a leader. Whether so many commands, of that length together, may be appended now.
+     * On a leader. Whether so many commands of that session, of that length together, may be appended now.
      *
      * @param replies where those to their sender wait
      */
-    Verdict judgeCommands(Requester from, int count, int length, @Nullable ReplyChannel replies) {
+    Verdict judgeCommands(Requester from, long session, int count, int length, @Nullable ReplyChannel replies) {
         long nowNs = context.clock().nowNs();
         AdmittedCommands admitted = admittedCommands();
         admitted.limit.advance(nowNs);
+        admitted.limit.senders.inherit(from, session);
         Account sender = admitted.limit.senders.accountOf(from, commandCost);
         if (count > 1 && Math.max(count * sender.callNs(), commits.predictNs(length, nowNs)) > 2 * delayNs) {
             // Other callers would wait behind this batch for too long.
             return Verdict.SPLIT;
         }
-        sender.allowForRound(commits.waitedNs(nowNs));
-        long roundNs = Math.min(commits.queue.baseNs(), commits.queue.roundNs());
+        long waitedNs = commits.waitedNs(nowNs);
+        sender.allowForRound(waitedNs);
+        // Rounds that have just become long show only in the present one.
+        long roundNs = Math.max(Math.min(commits.queue.baseNs(), commits.queue.roundNs()), waitedNs);
         Verdict verdict = admitted.limit.judgeShare(from, sender, count, roundNs + from.roundTripNs, replies);
         if (verdict == Verdict.ADMITTED
                 && (timers.holdsBack(from) || !hasTimeFor(admitted, sender, from.roundTripNs, count, length))) {
@@ -214,6 +230,11 @@ public final class LoadLimit implements LoopPart {
         return Math.max(commandCost.withGapsNs(ownNs), followersNs);
     }
 
+    /** A member has forwarded a request of that length, which may still be refused. */
+    void onForwarded(int length) {
+        commits.onForwarded(length);
+    }
+
     /** The commands that were admitted last are at the end of the log. */
     void onAppended(Requester from, int count) {
         if (commands != null) {
@@ -221,12 +242,24 @@ public final class LoadLimit implements LoopPart {
         }
     }
 
-    /** Those of an earlier term may have been replaced. */
     private AdmittedCommands admittedCommands() {
-        if (commands == null || commands.term != raft.term()) {
-            commands = new AdmittedCommands(raft.term(), raft.lastIndex(), newLimit());
+        forgetEndedTerm();
+        if (commands == null) {
+            commands = new AdmittedCommands(raft.term(), raft.lastIndex(), commandLimit());
         }
         return commands;
+    }
+
+    private void forgetEndedTerm() {
+        if (commands != null && (commands.term != raft.term() || commandLimit == null)) {
+            commands.abandon();
+            commands = null;
+        }
+    }
+
+    private QueueLimit commandLimit() {
+        commandLimit = commandLimit == null ? newLimit() : commandLimit;
+        return commandLimit;
     }
 
     private QueueLimit newLimit() {
@@ -298,7 +331,8 @@ public final class LoadLimit implements LoopPart {
 
     @Override
     public void releaseBuffers() {
-        commands = raft.lastIndex() <= appliedIndex.getAsLong() ? null : commands;
+        commandLimit = raft.lastIndex() <= appliedIndex.getAsLong() ? null : commandLimit;
+        forgetEndedTerm();
         reads = reads == null || reads.senders.queuedNs() == 0 ? null : reads;
         readRounds = reads == null ? null : readRounds;
     }

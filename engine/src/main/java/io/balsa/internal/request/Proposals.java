@@ -135,6 +135,9 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             from.roundTripNs = roundTripNs;
             from.timeoutNs = TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
             int offset = frame.limit() + RequestDecoder.payloadHeaderLength();
+            if (kind == Requester.MEMBER) {
+                load.onForwarded(request.payloadLength());
+            }
             onRemote(request, seen, frame.buffer(), offset, request.payloadLength());
             request.skipPayload();
         }
@@ -224,7 +227,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
         } else if (isBatch(kind) ? length > raft.maxBatchLength() : !raft.admitsCommand(length)) {
             // The sender splits a batch.
             answers.notAppended(from, Reason.TOO_LARGE);
-        } else if (admit(count, length)) {
+        } else if (admit(session, count, length)) {
             if (stages.isDue()) {
                 stages.begin(stages.nowNs());
             }
@@ -240,8 +243,8 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
     }
 
     /** Rule 89. @return false if the commands were refused */
-    private boolean admit(int count, int length) {
-        QueueLimit.Verdict verdict = load.judgeCommands(from, count, length, answers.channelTo(from));
+    private boolean admit(long session, int count, int length) {
+        QueueLimit.Verdict verdict = load.judgeCommands(from, session, count, length, answers.channelTo(from));
         if (verdict != QueueLimit.Verdict.ADMITTED) {
             answers.putOff(from, verdict, load.commitStall);
         }
@@ -300,7 +303,7 @@ public final class Proposals implements Sender.LocalLeader, LoopPart {
             onRefused(session);
             return true;
         }
-        if (raft.takesCommands() && !admit(request.count(), request.length())) {
+        if (raft.takesCommands() && !admit(session, request.count(), request.length())) {
             onRefused(session);
             return true;
         }

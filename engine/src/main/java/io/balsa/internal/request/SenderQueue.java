@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accounts for a queue of commands or of reads by sender (Rule 89): whose calls are in it, what they cost, and how many of them each sender has
- * shown to be no worse than that. A sender is a client's link, a member that forwards its own calls, or this process. Loop thread.
+ * shown to be no worse than that. A sender is a client's link, a member that forwards its own calls, or this process.
+ *
+ * <p>The log names no senders, so commands that another leader admitted are charged to their session. A sender takes that account over when it
+ * first asks this node for admission. Loop thread.
  */
 final class SenderQueue {
     /** No call counts as cheaper, so that the ratio of two costs is finite. */
@@ -57,7 +60,28 @@ final class SenderQueue {
     }
 
     Account accountOf(Requester from) {
-        long key = 4 * from.source + from.kind;
+        return accountAt(keyOf(from.kind, from.source));
+    }
+
+    /** The account for commands that another leader admitted; null if that would be one more than so many. */
+    @Nullable
+    Account accountOfSession(long session, int mostAccounts) {
+        long key = keyOf(Requester.NONE, session);
+        return accounts.size() < mostAccounts || byKey.containsKey(key) ? accountAt(key) : null;
+    }
+
+    /** Credits a sender with what the commands of that session have shown under another leader. */
+    void inherit(Requester from, long session) {
+        if (byKey.get(keyOf(Requester.NONE, session)) instanceof Account earlier && earlier.cost.isMeasured()) {
+            accountOf(from).takeOver(earlier);
+        }
+    }
+
+    private static long keyOf(int kind, long source) {
+        return 4 * source + kind;
+    }
+
+    private Account accountAt(long key) {
         Account account = last != null && last.key == key ? last : byKey.get(key);
         if (account == null) {
             account = new Account(key);
@@ -160,11 +184,22 @@ final class SenderQueue {
 
         @Override
         public void charge(int calls, long tookNs, long resultBytes) {
-            if (!cost.isMeasured()) {
+            if (key % 4 == Requester.NONE) {
+                // The session's queue cannot be seen here, and after a failover it has a backlog of several rounds.
+                presentCalls += calls;
+                mostWindow = Math.max(mostWindow, presentCalls);
+            } else if (!cost.isMeasured()) {
                 newcomers.add(calls, tookNs, 0, resultBytes);
             }
             cost.add(calls, tookNs, 0, resultBytes);
             reprice(cost.callNs());
+        }
+
+        private void takeOver(Account session) {
+            cost.takeFrom(session.cost);
+            reprice(cost.callNs());
+            mostWindow = Math.max(mostWindow, session.mostWindow);
+            set(queued, Math.max(window, session.mostWindow));
         }
 
         /** The cost that holds for those of its calls that wait, too. */

@@ -347,7 +347,7 @@ final class Applier implements LoopPart, CommittedEntries {
                     "entry " + entry.index() + " was found where entry " + (wholeIndex + 1) + " was expected");
         }
         boolean isResumed = !service.isBetweenEntries();
-        load.beforeApplying(appliedIndex + 1);
+        load.beforeApplying(entry, appliedIndex + 1);
         if (service.remaining() == 0 && !begin()) {
             return false;
         }

@@ -251,7 +251,7 @@ final class CommandLane extends Lane {
     private void onBusy(Request refused, long stalledNs, boolean isSlowStart) {
         calls.onSignOfLife(refused, stalledNs);
         if (precedes(refused, unadmitted)) {
-            throttle().onBusy(refused, admittedBefore(refused.number()), isSlowStart);
+            throttle().onBusy(refused, admittedBefore(refused.number()), stalledNs, isSlowStart);
             rewind(refused, true);
         }
         retry(refused, false);

@@ -222,7 +222,7 @@ abstract class Lane implements Request.Owner {
         if (reason == Reason.BUSY && throttle != null) {
             retry(request, false);
             calls.onSignOfLife(request, detail);
-            throttle.onBusy(request, throttle.inFlight(), isSlowStart);
+            throttle.onBusy(request, throttle.inFlight(), detail, isSlowStart);
         } else if (request.number() == 0 && request.answered() > 0) {
             calls.unknown(request, Reason.LEADER_LOST);
         } else if (isLasting(reason) && request.isInDoubt()) {
@@ -375,16 +375,30 @@ abstract class Lane implements Request.Owner {
         }
     }
 
-    /** Lets callers know which calls would be too late. */
-    final void endTurn() {
+    /** Tells each lane what the others have put on their link, and lets callers know which calls would be too late. */
+    static void endTurn(Lane[] lanes) {
+        int mostResultBytes = 0;
+        long resultsNs = 0;
+        for (Lane lane : lanes) {
+            if (lane.throttle != null) {
+                mostResultBytes = Math.max(mostResultBytes, lane.throttle.resultBytes());
+                resultsNs += lane.throttle.resultsNs();
+            }
+        }
+        for (Lane lane : lanes) {
+            lane.endTurn(mostResultBytes, resultsNs);
+        }
+    }
+
+    private void endTurn(int mostResultBytes, long resultsNs) {
         if (throttle != null) {
-            calls.requireTimeout(slot, throttle.afterSending());
+            calls.requireTimeout(slot, throttle.afterSending(mostResultBytes, resultsNs));
         }
     }
 
     /** While the process has no request. */
     final void releaseThrottle() {
-        endTurn();
+        endTurn(0, 0);
         throttle = null;
     }
 }

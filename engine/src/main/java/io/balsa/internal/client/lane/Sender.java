@@ -461,9 +461,7 @@ public final class Sender {
 
     /** Ends a turn, also that of the pending calls. */
     public void flush(long nowNs) {
-        for (Lane lane : lanes) {
-            lane.endTurn();
-        }
+        Lane.endTurn(lanes);
         calls.flush(nowNs);
     }
 

@@ -21,7 +21,6 @@ final class Throttle {
     // Calls by which the window grows for each result.
     private static final double MIN_GROWTH = 1.0 / 8;
     private static final double GROWTH_AFTER_LOSS = 1.0 / 2;
-    private static final double GROWTH_IN_SLOW_START = 1;
     private static final double MAX_GROWTH = 4;
 
     /**
@@ -52,8 +51,13 @@ final class Throttle {
 
     private final Backlog backlog = new Backlog();
 
-    /** The length of recent results, which queue on the way back. */
+    /** The length of recent results, which queue on the way back. Before the first, that of the other lanes' results. */
     private int resultBytes;
+
+    private boolean hasResult;
+
+    /** How long the link still needs for long results of the other lanes. */
+    private long othersNs;
 
     /** Its units are the bytes of calls and results. */
     private QueueDelay path = new QueueDelay(LINK_DELAY_NS, HOPED_NS_PER_BYTE);
@@ -95,6 +99,10 @@ final class Throttle {
     private long pacedUntilNs;
 
     private double window = UNLIMITED;
+
+    /** A queue on the way shows a round late. A window that grew on meanwhile would flood the link, and its refused calls would cross it twice. */
+    private double mostWindow = UNLIMITED;
+
     private double growth = MIN_GROWTH;
     private double growsFasterAt;
 
@@ -266,9 +274,10 @@ final class Throttle {
      * A node has refused a request, which waits here again.
      *
      * @param admitted calls in flight that it has not refused
+     * @param stalledNs for how long the node's queue has stood still
      * @param isSlowStart whether the node has room, and will admit twice as many calls in each round
      */
-    void onBusy(Request refused, long admitted, boolean isSlowStart) {
+    void onBusy(Request refused, long admitted, long stalledNs, boolean isSlowStart) {
         long tookNs = Math.max(0, nowNs() - refused.sentAtNs);
         refusalNs = refusalNs < 0 ? tookNs : Math.min(refusalNs, tookNs);
         // Results overtake the queue if that stands at the followers. The calls on their way to a distant node need
@@ -278,9 +287,9 @@ final class Throttle {
             pause(2 * pauseNs);
         }
         onBacklog();
-        if (isSlowStart) {
-            // Over a long way the window is paced, and the node has several rounds in each of this process.
-            growth = refusalNs > BURST_NS ? MAX_GROWTH : Math.max(growth, GROWTH_IN_SLOW_START);
+        if (isSlowStart || stalledNs > PendingCalls.OUTAGE_NS) {
+            // Such a refusal says nothing about the capacity, and slow growth would cost rounds, which can be long.
+            growth = MAX_GROWTH;
             growsFasterAt = UNLIMITED;
         }
     }
@@ -305,6 +314,7 @@ final class Throttle {
         path = new QueueDelay(LINK_DELAY_NS, HOPED_NS_PER_BYTE);
         path.onProgress(nowNs());
         timed = null;
+        mostWindow = UNLIMITED;
         backlog.onOtherNode();
     }
 
@@ -328,10 +338,12 @@ final class Throttle {
 
     /** So many calls of a request have their results, of that length together, which makes room at the node. */
     void onResults(Request request, int calls, int length) {
-        resultBytes += (length / calls - resultBytes) / RESULTS_AVERAGED;
+        resultBytes += (length / calls - resultBytes) / (hasResult ? RESULTS_AVERAGED : 1);
+        hasResult = true;
         // A small window grows by at least one call in a round trip. One that is not used would grow into a flood.
         double grown = window + calls * Math.max(growth, 1 / (window + 1));
         window = Math.max(window, Math.min(grown, (1 + growth) * Math.max(mostInFlight, lastMostInFlight)));
+        window = hasWindow() ? Math.min(window, mostWindow) : window;
         if (window >= growsFasterAt) {
             growth = Math.min(MAX_GROWTH, 2 * growth);
             growsFasterAt = (1 + growth) * window;
@@ -340,6 +352,7 @@ final class Throttle {
         path.onProgress(nowNs());
         if (request == timed && path.isTiming() && calls == request.unanswered()) {
             path.countFollowing(bytesOf(mostInFlight), nowNs());
+            mostWindow = isOnBusyHost ? UNLIMITED : path.unitsOfLongRound(nowNs(), HOPED_NS_PER_BYTE) / bytesOf(1);
             path.end(nowNs());
             timed = null;
             backlog.onRound();
@@ -365,7 +378,7 @@ final class Throttle {
             return false;
         }
         long roundNs = Math.max(path.roundNs(), path.hasQueue() ? path.predictNs(bytesOf(inFlight), nowNs()) : 0);
-        long ahead = hasLongResults ? Math.max(inFlight, callsBefore) : inFlight;
+        long ahead = hasLongResults ? Math.max(inFlight + framed, callsBefore) : inFlight;
         if (hasLongResults) {
             // Long results come one after another, and so short a queue of them does not show as one.
             long unseenNs = 2 * path.roundNs() + LINK_DELAY_NS;
@@ -378,7 +391,7 @@ final class Throttle {
         // A newer call with a shorter timeout says nothing about the time for all.
         long newestLeftNs = last.deadlineNs() - nowNs() >= leftNs ? last.deadlineNs() - nowNs() : timeoutNs;
         long spareNs = newestLeftNs - backlog.waitNs(open);
-        long responseNs = backlog.responseNs(timeoutNs, roundNs, ahead);
+        long responseNs = Math.max(backlog.responseNs(timeoutNs, roundNs, ahead), othersNs);
         long marginNs = backlog.marginNs(timeoutNs, request.isChained(), spareNs, newestLeftNs - leftNs, responseNs);
         // Dropping a numbered batch ends its chain, which costs a round trip.
         boolean isShed = !request.isChained() && backlog.isTooLong(timeoutNs, open);
@@ -389,8 +402,24 @@ final class Throttle {
         return isLate;
     }
 
-    /** At the end of a turn. @return the timeout below which new calls are to be refused at once; 0 for none */
-    long afterSending() {
+    /** The length of its recent results; 0 before the first. */
+    int resultBytes() {
+        return hasResult ? resultBytes : 0;
+    }
+
+    /** How long the link needs for the results of the calls in flight, if they are long. */
+    long resultsNs() {
+        return resultBytes() > FEW_BYTES ? backlog.waitNs(inFlight) : 0;
+    }
+
+    /**
+     * At the end of a turn. All lanes share one link, so this gets the highest {@link #resultBytes()} and the sum of {@link #resultsNs()}.
+     *
+     * @return the timeout below which new calls are to be refused at once; 0 for none
+     */
+    long afterSending(int mostResultBytes, long allResultsNs) {
+        resultBytes = hasResult ? resultBytes : mostResultBytes;
+        othersNs = allResultsNs - resultsNs();
         if (timed != null && !path.isTiming()) {
             long bytes = bytesOf(inFlight);
             path.begin(nowNs(), bytes, inFlight <= 2L * timed.count() || bytes <= 2 * FEW_BYTES);
