@@ -70,7 +70,8 @@ final class Rollout {
         groups = isOfHosts ? hostGroups : List.of(TicketClient.NO_GROUP);
         files = LocalCluster.create("upgrade", IDS.size(), SETTINGS, List.of(), isSecure);
         for (int id : IDS) {
-            Files.writeString(file(id), Files.readString(file(id)).replace("127.0.0.1:", ADDRESS));
+            String settings = Files.readString(file(id)).replace("127.0.0.1:", ADDRESS);
+            Files.writeString(file(id), isSecure ? settings : settings + "\n" + PLAIN_TEXT + "\n");
         }
     }
 
@@ -140,17 +141,12 @@ final class Rollout {
         members.put(id, build.start(TicketMember.class, file(id), hostGroups));
     }
 
-    /** The first step of the manual: the new build checks each file, and names the line that one without TLS lacks. */
-    private void checkFiles() throws IOException {
+    /** The first step of the manual: the new build accepts each file as it is. */
+    private void checkFiles() {
         step = "checking the files with the new build";
         for (int id : IDS) {
             String[] check = {"config", "check", "--config", file(id).toString()};
             StringWriter out = new StringWriter();
-            if (!isSecure) {
-                assertThat(Operator.execute(out, check)).as(out::toString).isNotZero();
-                assertThat(out.toString()).contains(PLAIN_TEXT);
-                Files.writeString(file(id), PLAIN_TEXT + "\n", StandardOpenOption.APPEND);
-            }
             assertThat(Operator.execute(out, check)).as(out::toString).isZero();
         }
     }

@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * Sends {@link Tickets} in small batches, in one session for each group. The arguments are its name, the cluster's name, the addresses, the
- * transport's settings and, for hosts, the groups.
+ * Sends {@link Tickets} in small batches, in one session for each group, and reads their events under a cursor. The arguments are its name,
+ * the cluster's name, the addresses, the transport's settings and, for hosts, the groups.
  */
 final class TicketClient {
     /** Stands for the group in a cluster of nodes. */
@@ -86,6 +86,12 @@ final class TicketClient {
     }
 
     private void write() {
+        try (CommandFeed events = client.tail(name).topics(Tickets.TOPIC)) {
+            write(events);
+        }
+    }
+
+    private void write(CommandFeed events) {
         for (int first = 0; !isStopped; first += IN_FLIGHT) {
             List<Tickets.Ticket> batch = IntStream.range(first, first + IN_FLIGHT)
                     .mapToObj(number -> new Tickets.Ticket(name, number))
@@ -103,9 +109,24 @@ final class TicketClient {
             if (!summary.equals(Tickets.summaryOf(first + IN_FLIGHT))) {
                 throw new IllegalStateException("after ticket " + batch.getLast() + ", a query says " + summary);
             }
+            requireEventsOf(batch, events);
             acknowledged = first + IN_FLIGHT;
             LockSupport.parkNanos(PAUSE.toNanos());
         }
+    }
+
+    private void requireEventsOf(List<Tickets.Ticket> batch, CommandFeed events) {
+        List<Tickets.Ticket> read = new ArrayList<>();
+        while (read.size() < batch.size()) {
+            if (events.pollTopics(event -> read.add(Tickets.EVENTS.decode(event)), TIMEOUT) == 0) {
+                throw new IllegalStateException("the events of " + batch + " end after " + read);
+            }
+            read.removeIf(ticket -> !ticket.writer().equals(name));
+        }
+        if (read.size() > batch.size() || !read.containsAll(batch)) {
+            throw new IllegalStateException("the events of " + batch + " are " + read);
+        }
+        events.commit().join();
     }
 
     /** Sends a ticket again only if the cluster says that it was not applied. */

@@ -1,13 +1,19 @@
 package io.balsa.upgrade;
 
 import io.balsa.api.Command;
+import io.balsa.typed.EventType;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.Table;
 import io.balsa.typed.TypedStateMachine;
 
 /** Counts how often each ticket was applied. Writers number their tickets from 0, and send each until it is acknowledged. */
 final class Tickets extends TypedStateMachine<Tickets.Ticket, String, String, Tickets.State> {
-    static final Protocol<Ticket, String, String> PROTOCOL = Protocol.binary(Ticket.class, String.class, String.class);
+    static final Protocol<Ticket, String, String> PROTOCOL =
+            Protocol.binary(Ticket.class, String.class, String.class).withEvents(Ticket.class);
+    static final EventType<Ticket> EVENTS = PROTOCOL.events(Ticket.class);
+
+    /** Has each ticket that was applied. */
+    static final String TOPIC = "tickets";
 
     /** Enough for the tables to be stored as large ones from the start. */
     static final int FIRST_ROWS = 5000;
@@ -37,6 +43,7 @@ final class Tickets extends TypedStateMachine<Tickets.Ticket, String, String, Ti
 
     @Override
     protected String apply(Ticket ticket, Command entry) {
+        publish(EVENTS, TOPIC, ticket);
         return count(ticket);
     }
 
