@@ -3,6 +3,7 @@ package io.balsa.api;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -279,9 +280,29 @@ public interface CommandFeed extends AutoCloseable {
     final class LogChangedException extends FeedException {
         private static final long serialVersionUID = 1;
 
+        /** As text, which is serializable. */
+        private final @Nullable String lastShared;
+
         /** @hidden Internal, not part of the API. */
         public LogChangedException(String message) {
-            super(message);
+            this(message, null);
+        }
+
+        /** @hidden Internal, not part of the API. */
+        public LogChangedException(String message, @Nullable Checkpoint lastShared) {
+            super(
+                    lastShared == null
+                            ? message
+                            : message + ". The last checkpoint that both logs share is " + lastShared);
+            this.lastShared = lastShared == null ? null : lastShared.toString();
+        }
+
+        /**
+         * The last checkpoint that the reader's log shares with the cluster's. A reader that can undo what it has done from that index on may resume
+         * there. Empty if the cluster cannot tell.
+         */
+        public Optional<Checkpoint> lastShared() {
+            return Optional.ofNullable(lastShared).map(Checkpoint::parse);
         }
     }
 

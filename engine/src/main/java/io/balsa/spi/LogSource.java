@@ -56,6 +56,15 @@ public interface LogSource extends Closeable {
     Entries read(long fromIndex) throws IOException;
 
     /**
+     * The files of events in a data directory, only to be read; null for a backup.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable EventStore events() throws IOException {
+        return null;
+    }
+
+    /**
      * The snapshots and log before the gap at {@link #firstIndex}, of a continuous backup that once fell too far behind. Closing this source
      * closes it too.
      *

@@ -2,6 +2,7 @@ package io.balsa.spi;
 
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The log and the snapshots of a stopped replica, as its next start would see them. A replica does not store its commit index, so only what a
@@ -49,6 +50,11 @@ public abstract class ReplicaLog implements LogSource {
     @Override
     public SnapshotStore.Content open(SnapshotHead head) throws IOException {
         return snapshots.open(head);
+    }
+
+    @Override
+    public @Nullable EventStore events() throws IOException {
+        return snapshots.events();
     }
 
     @Override

@@ -234,6 +234,15 @@ public interface SnapshotStore extends Closeable {
         }
 
         /**
+         * For {@link Content#readHeld}, after the timers. The stream need not be closed.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        default OutputStream writeHeld() throws IOException {
+            throw new IOException("this store is not a backup");
+        }
+
+        /**
          * Reads the state that was written, before {@link #finish}. Nothing more may be written.
          *
          * @return null if this store can read only finished snapshots
@@ -304,6 +313,15 @@ public interface SnapshotStore extends Closeable {
          */
         default InputStream readTimers() throws IOException {
             return new ByteArrayInputStream(timers());
+        }
+
+        /**
+         * As {@link #readSessions}, for the part of the feed that a backup stores with a snapshot.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        default InputStream readHeld() throws IOException {
+            return InputStream.nullInputStream();
         }
 
         /**

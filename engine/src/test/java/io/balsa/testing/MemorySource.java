@@ -1,6 +1,7 @@
 package io.balsa.testing;
 
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.EventStore;
 import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -15,6 +16,10 @@ public final class MemorySource implements LogSource {
     public final List<EntryFrame> entries;
     public final MemorySnapshotStore store;
     public long commitIndex;
+
+    /** Whether it has the store's events, which a backup of 0.10.0 lacks. */
+    public boolean isDirectory;
+
     public @Nullable LogSource beforeGap;
 
     /** The entry that begins at this index cannot be read; 0 for none. */
@@ -42,6 +47,11 @@ public final class MemorySource implements LogSource {
     @Override
     public SnapshotStore.Content open(SnapshotHead head) throws IOException {
         return store.open(head);
+    }
+
+    @Override
+    public @Nullable EventStore events() {
+        return isDirectory ? store.events() : null;
     }
 
     @Override

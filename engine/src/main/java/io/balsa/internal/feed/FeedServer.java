@@ -449,9 +449,8 @@ final class FeedServer {
     }
 
     private void serveCommands(Reader reader, FeedFetch fetch) {
-        if (FeedPositions.isOfOtherOrigin(raft, fetch.knownHistory)
-                || FeedPositions.isLost(raft, feed.service, appliedIndex, fetch.previousIndex, fetch.previousTerm)) {
-            answer(reader, FeedStatus.OTHER_LOG);
+        if (isOfOtherLog(fetch)) {
+            answerOtherLog(reader, fetch);
         } else if (hasLostCursor(fetch)) {
             answer(reader, FeedStatus.CURSOR_LOST);
         } else if (fetch.from == CommandFeed.END) {
@@ -465,6 +464,23 @@ final class FeedServer {
         } else {
             awaitCommands(reader);
         }
+    }
+
+    /** A restore replaces the configurations in the log that it keeps, so a copy of all entries does not continue in it. */
+    private boolean isOfOtherLog(FeedFetch fetch) {
+        return (fetch.mode == FeedMode.LOG && FeedPositions.isOfOtherOrigin(raft, fetch.knownHistory))
+                || FeedPositions.isUnrelated(
+                        raft, feed.service, fetch.knownHistory, fetch.previousIndex, fetch.previousTerm)
+                || FeedPositions.isLost(raft, feed.service, appliedIndex, fetch.previousIndex, fetch.previousTerm);
+    }
+
+    private void answerOtherLog(Reader reader, FeedFetch fetch) {
+        if (FeedPositions.lastShared(raft, feed.service, fetch.knownHistory, fetch.previousIndex, fetch.previousTerm)
+                instanceof CommandFeed.Checkpoint shared) {
+            fetch.next = shared.index();
+            fetch.term = shared.term();
+        }
+        answer(reader, FeedStatus.OTHER_LOG);
     }
 
     private void serveEnd(Reader reader, FeedFetch fetch) {
@@ -576,10 +592,11 @@ final class FeedServer {
     }
 
     private void readCommands(Reader reader, FeedFetch fetch) {
-        if (fetch.previousTimeMs != 0 && !findTime(reader, fetch.previousIndex)) {
+        boolean hasTime = fetch.previousTimeMs != 0 || FeedPositions.isOfOtherOrigin(raft, fetch.knownHistory);
+        if (hasTime && !findTime(reader, fetch.previousIndex)) {
             return;
         }
-        if (fetch.previousTimeMs != 0 && reader.timeMs != 0 && reader.timeMs != fetch.previousTimeMs) {
+        if (hasTime && reader.timeMs != 0 && reader.timeMs != fetch.previousTimeMs) {
             answer(reader, FeedStatus.OTHER_LOG);
             return;
         }

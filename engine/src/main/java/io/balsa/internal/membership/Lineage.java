@@ -58,6 +58,13 @@ public record Lineage(List<Fork> forks) {
         return !forks.isEmpty() && forks.getLast().name() < 0;
     }
 
+    /** The last index that this log has from the one that it was restored from; 0 if the root is no restore. */
+    public long restoredIndex() {
+        return forks.isEmpty() || forks.getFirst().name() >= 0
+                ? 0
+                : forks.getFirst().lastIndex();
+    }
+
     /** Orders histories: it is higher in a descendant, and in the later of two separate recoveries. 0 for {@link #NONE}. */
     public long firstTerm() {
         return forks.isEmpty() ? 0 : forks.getLast().firstTerm();

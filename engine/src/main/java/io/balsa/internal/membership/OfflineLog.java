@@ -3,7 +3,6 @@ package io.balsa.internal.membership;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.codec.EntryType;
-import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.spi.DamagedSnapshotException;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -36,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OfflineLog {
     private static final long LOOK_NS = 100_000;
-    /** A million in each second of eleven days. A thousand restores, one after the other, are still {@link io.balsa.spi.Plausible}. */
+    /** By this the indexes jump in a restored catalogue, and in what 0.10.0 and earlier releases restored from a file. A million in each second of
+     * eleven days. A thousand restores, one after the other, are still {@link io.balsa.spi.Plausible}. */
     public static final long MOST_ENTRIES_AFTER_BACKUP = 1_000_000_000_000L;
 
     private final Journal journal;
@@ -257,39 +256,16 @@ public final class OfflineLog {
         }
     }
 
-    /** As {@link #beginWith(SnapshotHead, SnapshotStore.Content, Membership)}, for a state machine without timers. */
-    public void beginWith(SnapshotHead backup, InputStream state, Membership members) throws IOException {
-        beginWith(backup, onlyState(state), members);
-    }
-
-    /** A snapshot without timers. Closing it does not close the stream. */
-    public static SnapshotStore.Content onlyState(InputStream state) {
-        return new OnlyState(state);
-    }
-
     /**
-     * Makes a backup the state of a node which never ran, in a cluster with these members. Each of them begins with the same backup
-     * and the same voters: nodes that differ in either have different histories, and do not listen to each other. Returns once it is durable.
-     *
-     * <p>Timers stay, and sessions do not: what their clients did after the backup is not in it, and they might be told of other commands.
-     *
-     * @param content its state ends only where the backup was found intact
-     * @throws IllegalArgumentException when the journal holds something, or keeps no snapshots
-     */
-    public void beginWith(SnapshotHead backup, SnapshotStore.Content content, Membership members) throws IOException {
-        awaitDurable(writeBeginning(backup, content, members));
-    }
-
-    /**
-     * As {@link #beginWith(SnapshotHead, SnapshotStore.Content, Membership)}, but does not wait for the journal.
+     * Makes a state the beginning of the catalogue of a host that never ran. Does not wait for the journal.
      *
      * @return the position that must become durable
+     * @throws IllegalArgumentException when the journal holds something, or keeps no snapshots
      */
-    public long writeBeginning(SnapshotHead backup, SnapshotStore.Content content, Membership members)
-            throws IOException {
+    public long writeBeginning(SnapshotHead backup, InputStream state, Membership members) throws IOException {
         beginHistory(backup.id(), backup.index(), backup.term(), members);
         SnapshotHead head = beyondLifeBefore(backup, members);
-        writeSnapshot(head, content, SnapshotSections::afterRestore);
+        writeSnapshot(head, new OnlyState(state));
         // The snapshot is the same on every member, whenever each is restored. Their terms need not be.
         journal.storeVote(RestoredTerms.termAfter(backup.term(), wall.time()), 0);
         return journal.beginAfter(head);
@@ -312,13 +288,11 @@ public final class OfflineLog {
         History.assign(journal, historyOf(backupId, index, term, members));
     }
 
-    /** @param keptSessions selects what the new cluster keeps of the content's sessions */
-    public void writeSnapshot(SnapshotHead head, SnapshotStore.Content content, UnaryOperator<byte[]> keptSessions)
-            throws IOException {
+    public void writeSnapshot(SnapshotHead head, SnapshotStore.Content content) throws IOException {
         try (SnapshotStore.Writing writing = requireSnapshots().write(head)) {
             content.state().transferTo(writing.state());
             writing.state().flush();
-            byte[] sessions = keptSessions.apply(content.sessions());
+            byte[] sessions = content.sessions();
             if (sessions.length > 0) {
                 writing.keepSessions(sessions);
             }

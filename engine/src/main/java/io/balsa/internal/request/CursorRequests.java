@@ -12,6 +12,8 @@ import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,10 @@ final class CursorRequests {
                     ? Verdict.OTHER_OWNER
                     : verdictWithoutEntry(request, cursors);
         }
+        if (verdict == Verdict.OTHER_LOG) {
+            answer(from, verdict, lastSharedWith(request));
+            return null;
+        }
         if (verdict != null) {
             ByteBuffer since = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
             answer(
@@ -89,6 +95,15 @@ final class CursorRequests {
             return null;
         }
         return request.reader() != 0 ? request : request.withoutClaim();
+    }
+
+    /** As text; empty for none. */
+    private byte[] lastSharedWith(CursorRequest request) {
+        Checkpoint at =
+                Objects.requireNonNull(Objects.requireNonNull(request.claim()).checkpoint());
+        Checkpoint shared = FeedPositions.lastShared(context.raft(), service, at.history(), at.index() - 1, at.term());
+        // After the number that every refusal has, and that earlier releases end with.
+        return ("\0".repeat(Long.BYTES) + (shared == null ? "" : shared)).getBytes(StandardCharsets.US_ASCII);
     }
 
     /** A deposed leader may not know the present owner, so a commit is refused only when its entry is applied. An open is simply repeated. */

@@ -3,7 +3,9 @@ package io.balsa.internal.request;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.membership.HistoryId;
+import io.balsa.internal.membership.Lineage;
 import io.balsa.internal.membership.OfflineLog;
+import io.balsa.internal.membership.TermGaps;
 import io.balsa.internal.statemachine.Cursors.Cursor;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest.Verdict;
@@ -12,8 +14,8 @@ import io.balsa.spi.TimeStamps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the position of a feed reader with this node's log (Rule 43). A recovery reuses the indexes of the entries that it lost, and two
- * restores of one backup begin at the same index with the same history id. Where the log is compacted, its forks decide. Loop thread.
+ * Compares the position of a feed reader with this node's log (Rule 43). A recovery or a restore reuses the indexes of the entries that it
+ * lost, so the term and time of the entry that the reader has seen last decide. Where the log is compacted, its forks decide. Loop thread.
  */
 public final class FeedPositions {
     private FeedPositions() {}
@@ -22,6 +24,36 @@ public final class FeedPositions {
     public static boolean isOfOtherOrigin(Raft raft, long history) {
         long own = raft.envelope().history().id();
         return HistoryId.isCommitted(own) && HistoryId.isCommitted(history) && HistoryId.differ(own, history);
+    }
+
+    /**
+     * Whether a reader cannot have seen this log. One of another origin may have, up to the point of a restore: that keeps the terms and times of
+     * its source, and those must then be equal. Until the node has applied that point, they alone decide.
+     *
+     * @param index of the entry that it has seen last, with the term 0 if it does not know that
+     */
+    public static boolean isUnrelated(Raft raft, Service service, long history, long index, long term) {
+        if (!isOfOtherOrigin(raft, history)) {
+            return false;
+        }
+        Lineage lineage = OwnHistory.toAnnounce(raft, service, service.reachedIndex());
+        boolean mayBeKept = lineage.equals(Lineage.PENDING) || Math.max(1, index) <= lineage.restoredIndex();
+        return !mayBeKept || (term == 0 && index > 0);
+    }
+
+    /** For a reader whose entry this log lacks: the checkpoint after the last entry that both have; null if that is not certain. */
+    public static @Nullable Checkpoint lastShared(Raft raft, Service service, long history, long index, long term) {
+        long restored = service.forks().lineage().restoredIndex();
+        long limit = isOfOtherOrigin(raft, history) ? restored : raft.commitIndex();
+        long shared = raft.lastIndexWithTermAtMost(term, Math.min(index, limit));
+        long sharedTerm = OwnHistory.termOf(raft, shared);
+        // A leader after the point of a restore had that entry, which was committed. The last one of a survivor may not
+        // have been.
+        boolean isCertain = sharedTerm == term || (shared == restored && !TermGaps.separates(sharedTerm, term));
+        return shared < index && sharedTerm != 0 && isCertain
+                ? new Checkpoint(
+                        shared + 1, sharedTerm, 0, raft.envelope().history().id())
+                : null;
     }
 
     /**
@@ -49,7 +81,8 @@ public final class FeedPositions {
     static @Nullable Verdict checkCheckpoint(Raft raft, Service service, Checkpoint at) {
         long appliedIndex = service.reachedIndex();
         long previous = at.index() - 1;
-        if (isOfOtherOrigin(raft, at.history()) || isLost(raft, service, appliedIndex, previous, at.term())) {
+        if (isUnrelated(raft, service, at.history(), previous, at.term())
+                || isLost(raft, service, appliedIndex, previous, at.term())) {
             return Verdict.OTHER_LOG;
         }
         if (previous < raft.firstIndex() - 1) {
@@ -58,7 +91,8 @@ public final class FeedPositions {
         }
         // If the entry is not in memory, the reader's first fetch compares the time.
         EntryFrame entry = new EntryFrame();
-        boolean isComparable = at.timeMs() != 0 && previous <= appliedIndex && raft.entryAt(previous, entry);
+        boolean hasTime = at.timeMs() != 0 || isOfOtherOrigin(raft, at.history());
+        boolean isComparable = hasTime && previous <= appliedIndex && raft.entryAt(previous, entry);
         return isComparable && TimeStamps.millis(entry.clusterTimeMs()) != at.timeMs() ? Verdict.OTHER_LOG : null;
     }
 
@@ -68,7 +102,8 @@ public final class FeedPositions {
      */
     static @Nullable Verdict checkIndex(Raft raft, Service service, long index, @Nullable Cursor cursor) {
         if (raft.firstIndex() - index > OfflineLog.MOST_ENTRIES_AFTER_BACKUP / 2) {
-            // The index is from before a restore. No member has it, so the reader is certain to meet a gap.
+            // The index is from before the restore of a file by 0.10.0 or an earlier release. No member has it, so the
+            // reader is certain to meet a gap.
             return null;
         }
         long seenTerm = cursor == null ? 0 : cursor.usedInTerm();

@@ -2,19 +2,23 @@ package io.balsa.internal.restore;
 
 import io.balsa.api.Membership;
 import io.balsa.codec.CommandOrder;
+import io.balsa.codec.CursorChange;
 import io.balsa.codec.EntryType;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.internal.membership.OfflineLog;
-import io.balsa.internal.stored.SnapshotSections;
+import io.balsa.internal.statemachine.Cursors;
+import io.balsa.internal.wire.CursorRequest;
 import io.balsa.spi.Checksum;
 import io.balsa.spi.CommandBatch;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.EventStore;
 import io.balsa.spi.Journal;
 import io.balsa.spi.RestoredTerms;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -24,9 +28,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Writes a {@link RestorePoint} into the journal of a member that never ran (Rule 67).
  *
- * <p>The state machine must get the inputs that it got before, so entries keep their indexes, terms and times. Entries about the old
- * cluster's members and cursors become no-ops. Two entries follow, in a term that no election explains: {@code RESTORED}, which evicts all
- * sessions, and the new members. As after a recovery, later indexes are used again, and clients notice that by the lineage and the history id.
+ * <p>The state machine must get the inputs that it got before, and a reader of the feed must find the entry that it has seen last, so entries keep
+ * their indexes, terms and times. Entries about the old cluster's members become no-ops. The log begins at the lowest cursor, if that precedes the
+ * snapshot. Two entries follow it, in a term that no election explains: {@code RESTORED}, which evicts all sessions, and the new members. As after a
+ * recovery, later indexes are used again, and clients notice that by the lineage and the history id.
  */
 public final class KeptLog {
     /** Bytes of entries between two syncs. */
@@ -81,7 +86,7 @@ public final class KeptLog {
         }
         OfflineLog offline = isOfGroup ? OfflineLog.ofGroup(journal, wall, null) : new OfflineLog(journal, wall);
         offline.beginHistory(origin ^ point.id(), point.index(), point.term(), members);
-        point.schemas.keepIn(journal, maxCommandLength);
+        point.service.schemas().keepIn(journal, maxCommandLength);
         journal.awaitNotes();
         // The log is the same on every member, whenever each is restored. Their terms need not be.
         journal.storeVote(RestoredTerms.termAfter(point.term(), wall.time()), 0);
@@ -90,9 +95,9 @@ public final class KeptLog {
             SnapshotHead head = new SnapshotHead(
                     old.index(), old.term(), old.clusterTimeMs(), old.index(), configuration, old.id());
             try (SnapshotStore.Content content = point.log.source.open(old)) {
-                offline.writeSnapshot(head, content, SnapshotSections::withoutFeed);
+                offline.writeSnapshot(head, content);
             }
-            journal.beginAfter(head);
+            beginBefore(head, old);
         }
         point.log.read(lastIndex, point.index(), entry -> {
             keep(entry);
@@ -103,8 +108,48 @@ public final class KeptLog {
         if (lastIndex > 0) {
             add(EntryType.RESTORED, term, NOTHING);
         }
+        if (point.service.feed().cursors() instanceof Cursors cursors) {
+            cursors.indexes().keySet().stream()
+                    .filter(HeldFeed::isOfBackup)
+                    .forEach(name ->
+                            add(EntryType.CURSOR, term, new CursorRequest(CursorChange.DELETE, name, 0).encode()));
+        }
         add(EntryType.CONFIGURATION, term, new UnsafeBuffer(configuration));
         append();
+    }
+
+    /** Begins the log with what the cursors hold of the feed up to the snapshot. */
+    private void beginBefore(SnapshotHead head, SnapshotHead old) throws IOException {
+        HeldFeed.Extent held = point.held;
+        EventStore files = Objects.requireNonNull(journal.snapshots()).events();
+        if (!held.hasLog()) {
+            journal.beginAfter(head);
+            return;
+        }
+        lastIndex = held.base.index();
+        appendedIndex = lastIndex;
+        if (lastIndex > 0) {
+            journal.beginAfter(
+                    new SnapshotHead(lastIndex, held.base.term(), held.baseStamp, lastIndex, configuration, head.id()));
+        }
+        HeldFeed.read(point.log.source, old, point.neededFrom(), new HeldFeed.Sink() {
+            @Override
+            public void onEntry(EntryFrame entry) {
+                if (entry.index() > lastIndex) {
+                    keep(entry);
+                }
+            }
+
+            @Override
+            public void onEvents(EventStore.Span span, byte[] events) throws IOException {
+                if (files != null) {
+                    files.write(span, events);
+                }
+            }
+        });
+        if (files != null) {
+            files.sync();
+        }
     }
 
     private void keep(EntryFrame entry) {
@@ -116,7 +161,7 @@ public final class KeptLog {
             // Its sequence is the version of the first leader.
             writer.origin(0, entry.sequence(), entry.clusterTimeMs());
             add(type, entry.term(), new UnsafeBuffer(configuration));
-        } else if (type == EntryType.CONFIGURATION || type == EntryType.CURSOR) {
+        } else if (type == EntryType.CONFIGURATION) {
             blank(entry);
         } else if (entry.lastIndex() <= point.index()) {
             chunk.putBytes(chunkLength, entry.buffer(), entry.frameOffset(), entry.frameLength());

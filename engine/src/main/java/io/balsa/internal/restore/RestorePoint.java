@@ -6,7 +6,8 @@ import io.balsa.api.StateMachine;
 import io.balsa.internal.membership.NameSource;
 import io.balsa.internal.statemachine.OfflineApplier;
 import io.balsa.internal.statemachine.Service;
-import io.balsa.internal.statemachine.StoredSchemas;
+import io.balsa.internal.wire.UnknownEntryException;
+import io.balsa.spi.EntryFrame;
 import io.balsa.spi.LogEnd;
 import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;
@@ -16,6 +17,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -34,15 +37,23 @@ public final class RestorePoint {
     /** Whether the entry that holds the last index was applied. */
     final boolean isLastApplied;
 
+    /** What the source has of the feed up to the snapshot. */
+    final HeldFeed.Extent held;
+
     final int longestCommand;
-    final StoredSchemas schemas;
+    final Service service;
 
     private final boolean hasTimers;
     private final long index;
     private final long term;
     private final long stamp;
     private final byte[] configuration;
-    private final StateMachine stateMachine;
+
+    /** Opens the snapshot of a backup file, any number of times. */
+    @FunctionalInterface
+    public interface Opener {
+        SnapshotStore.Content open() throws IOException;
+    }
 
     /**
      * Both limits are inclusive, and {@link Long#MAX_VALUE} for none. At most one is set.
@@ -80,16 +91,37 @@ public final class RestorePoint {
             throws IOException {
         this.log = log;
         this.snapshot = snapshot;
-        longestCommand = replay(log, run, toIndex);
+        service = run.service;
+        held = new HeldFeed.Extent(run.index(), service);
+        int longestReplayed = replay(log, run, toIndex);
+        if (snapshot != null && neededFrom() <= snapshot.index()) {
+            held.measure(log.source, snapshot, neededFrom());
+        }
+        longestCommand = Math.max(longestReplayed, held.longestCommand);
         isLastApplied = run.isLastApplied();
-        schemas = run.service.schemas();
         hasTimers = run.service.nextTimerMs() != Long.MAX_VALUE;
         SnapshotHead reached = run.head(0);
         index = reached.index();
         term = reached.term();
         stamp = reached.clusterTimeMs();
         configuration = reached.configuration();
-        stateMachine = run.service.stateMachine();
+    }
+
+    /** The only point of a backup file. @param name for messages */
+    public static RestorePoint of(String name, SnapshotHead head, Opener snapshot) throws IOException {
+        CommittedLog log = new CommittedLog(new OneSnapshot(name, head, snapshot), 0);
+        return new RestorePoint(log, head, restored(log.source, head, new NoState()), head.index());
+    }
+
+    private static OfflineApplier restored(LogSource source, SnapshotHead head, StateMachine stateMachine)
+            throws IOException {
+        var run = new OfflineApplier(Service.of(stateMachine), MAX_RESULT_LENGTH);
+        try (SnapshotStore.Content content = source.open(head)) {
+            run.restore(head, content);
+            return run;
+        } catch (UnknownEntryException e) {
+            throw new IOException(source.name() + " was written by a newer release of Balsa; restore it with that", e);
+        }
     }
 
     /** @throws IllegalArgumentException if the source does not have the target; the message names what it has */
@@ -122,14 +154,40 @@ public final class RestorePoint {
         throw outside(source, target);
     }
 
+    /** Begins with the newest snapshot, unless only an earlier beginning leads to the feed at one of the cursors. */
     private static RestorePoint at(
             CommittedLog log, long index, Supplier<StateMachine> stateMachines, Consumer<String> warnings)
             throws IOException {
+        List<SnapshotHead> heads = log.snapshotsFor(index);
+        RestorePoint newest = fromFirstIntact(log, heads, index, stateMachines, warnings);
+        long reach = log.leads(0, index) ? 1 : heads.getLast().index() + 1;
+        long needed = newest.cursorsAtGap().values().stream()
+                .filter(cursor -> cursor >= Math.max(reach, newest.neededFrom()))
+                .reduce(Long.MAX_VALUE, Math::min);
+        if (needed == Long.MAX_VALUE) {
+            return newest;
+        }
+        try {
+            List<SnapshotHead> earlier =
+                    heads.stream().filter(head -> head.index() < needed).toList();
+            return fromFirstIntact(log, earlier, index, stateMachines, warnings);
+        } catch (IOException damage) {
+            return newest;
+        }
+    }
+
+    private static RestorePoint fromFirstIntact(
+            CommittedLog log,
+            List<SnapshotHead> heads,
+            long index,
+            Supplier<StateMachine> stateMachines,
+            Consumer<String> warnings)
+            throws IOException {
         LogSource source = log.source;
-        for (SnapshotHead head : log.snapshotsFor(index)) {
-            var run = new OfflineApplier(Service.of(stateMachines.get()), MAX_RESULT_LENGTH);
-            try (SnapshotStore.Content content = source.open(head)) {
-                run.restore(head, content);
+        for (SnapshotHead head : heads) {
+            OfflineApplier run;
+            try {
+                run = restored(source, head, stateMachines.get());
             } catch (IOException e) {
                 warnings.accept("the snapshot at index " + head.index() + " is not used: " + e.getMessage());
                 continue;
@@ -149,7 +207,7 @@ public final class RestorePoint {
         int[] longest = {0};
         try {
             log.read(run.index(), toIndex, entry -> {
-                longest[0] = Math.max(longest[0], entry.isCommand() || entry.isOnce() ? entry.length() : 0);
+                longest[0] = Math.max(longest[0], commandLength(entry));
                 run.apply(entry, toIndex);
                 return true;
             });
@@ -158,6 +216,29 @@ public final class RestorePoint {
                     log.source.name() + " can be restored only up to index " + run.index() + ": " + e.getMessage(), e);
         }
         return longest[0];
+    }
+
+    static int commandLength(EntryFrame entry) {
+        return entry.isCommand() || entry.isOnce() ? entry.length() : 0;
+    }
+
+    long neededFrom() {
+        return HeldFeed.neededFrom(service.feed());
+    }
+
+    private Map<String, Long> cursorsAtGap() {
+        Map<String, Long> cursors = HeldFeed.cursorsIn(service.feed());
+        cursors.values().removeIf(cursor -> cursor >= held.wholeFrom());
+        return cursors;
+    }
+
+    /** A sentence for each cursor whose reader may be unable to continue. */
+    public List<String> describeGaps() {
+        return cursorsAtGap().entrySet().stream()
+                .map(cursor -> "the cursor " + cursor.getKey() + " is at index " + cursor.getValue() + ", but "
+                        + log.source.name() + " has all commands and events only from index " + held.wholeFrom()
+                        + " on; its reader may get a GapException")
+                .toList();
     }
 
     /** The index that the time of a target means; 0 if the source lacks that part of the log. */
@@ -206,11 +287,6 @@ public final class RestorePoint {
         return hasTimers || snapshotIndex() < index;
     }
 
-    /** Whether timers are pending in a snapshot. Without any, its section holds at most the sum of all time resets. */
-    public static boolean hasTimers(SnapshotStore.Content snapshot) throws IOException {
-        return snapshot.readTimers().available() > Long.BYTES;
-    }
-
     /** Whether the source has no committed entry after this point. */
     public boolean isEnd() {
         return log.endsAt(index);
@@ -249,10 +325,12 @@ public final class RestorePoint {
         return TimeStamps.millis(stamp);
     }
 
-    /** The same for every source that has this point of this log, whichever snapshots it has. */
+    /** The same for every source that has the log up to this point, whichever snapshots it has. */
     public long id() {
         long hash = 0;
-        for (long part : new long[] {index, term, stamp}) {
+        // Files at one point may have different states, because a replay can write one.
+        long file = log.source instanceof OneSnapshot only ? only.head().id() : 0;
+        for (long part : new long[] {index, term, stamp, file}) {
             hash = new NameSource(hash ^ part).getAsLong();
         }
         return hash;
@@ -260,7 +338,7 @@ public final class RestorePoint {
 
     /** Has the state at this point. */
     public StateMachine stateMachine() {
-        return stateMachine;
+        return service.stateMachine();
     }
 
     /** The head that a snapshot at this point would have. */

@@ -80,6 +80,13 @@ public final class Cursors {
         return times;
     }
 
+    /** A copy, by name. */
+    public Map<String, Long> indexes() {
+        Map<String, Long> indexes = new TreeMap<>();
+        byName.forEach((name, cursor) -> indexes.put(name, cursor.index()));
+        return indexes;
+    }
+
     public int size() {
         return byName.size();
     }

@@ -8,6 +8,9 @@ import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.FeedModes;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -91,6 +94,8 @@ public final class FeedState {
     /** The state machine has the state after that index, from a snapshot or from the start. */
     public void onRestored(long index) {
         events.onRestored(index);
+        // A replay can write a backup inside a batch, and its restore uses the other indexes again.
+        skipped.cutAfter(index);
         if (firstIndex == 0) {
             firstIndex = index + 1;
             holdableFrom = firstIndex;
@@ -314,6 +319,17 @@ public final class FeedState {
         }
     }
 
+    /** The cursors in the sessions of a snapshot, and what they may hold. */
+    public static FeedState cursorsOf(SnapshotStore.Content snapshot) throws IOException {
+        InputStream sessions = SnapshotSections.open(snapshot);
+        SnapshotSections.readSchemas(sessions);
+        FeedState state = of(FeedSection.read(sessions), new byte[0], new Callers());
+        if (state == null) {
+            throw new IOException("the snapshot has cursors that this release cannot read");
+        }
+        return state;
+    }
+
     private void read(ByteBuffer from, boolean hasOwners, boolean hasEvents) {
         firstIndex = from.getLong();
         holdableFrom = from.getLong();
@@ -387,6 +403,14 @@ public final class FeedState {
                 }
             }
             return low;
+        }
+
+        /** Of runs that have their first and last number. */
+        void cutAfter(long number) {
+            size = search(number + 1, 0);
+            if (size > 0) {
+                second(size - 1, Math.min(second(size - 1), number));
+            }
         }
 
         void removeFirst(int count) {

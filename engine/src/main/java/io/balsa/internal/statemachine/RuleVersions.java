@@ -50,5 +50,8 @@ public final class RuleVersions {
     /** A cursor records from where its reader has had nothing to read. */
     public static final int QUIET_CURSORS = 20;
 
+    /** The snapshots of a continuous backup have the entries and events that their cursors hold. */
+    public static final int HELD_FEEDS = 20;
+
     private RuleVersions() {}
 }

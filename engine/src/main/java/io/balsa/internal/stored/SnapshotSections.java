@@ -19,7 +19,7 @@ public final class SnapshotSections {
     /** The state machine was told of these sessions. */
     static final long EVENTS = -3;
 
-    /** Sessions with the mark {@link #EVENTS} follow, which the next entry evicts. */
+    /** Sessions with the mark {@link #EVENTS} follow, which the next entry evicts. Up to 0.10.0, the restore of a file wrote it. */
     static final long EVICTED = -4;
 
     /** The state of the feed follows, with its length as an {@code int} before it, and then the sessions. */
@@ -121,6 +121,14 @@ public final class SnapshotSections {
         return readSection(sessions, VERSION);
     }
 
+    /** The cluster's version in a snapshot; 0 if it has none. */
+    public static int versionOf(SnapshotStore.Content content) throws IOException {
+        InputStream sessions = open(content);
+        readSchemas(sessions);
+        FeedSection.read(sessions);
+        return versionIn(readVersion(sessions));
+    }
+
     /** Reads the section for {@link #termsIn}, if it comes next. */
     public static byte[] readTerms(InputStream sessions) throws IOException {
         return readSection(sessions, TERMS);
@@ -151,11 +159,6 @@ public final class SnapshotSections {
     private static long markOf(byte[] sessions) {
         ByteBuffer bytes = ByteBuffer.wrap(sessions).order(ByteOrder.LITTLE_ENDIAN);
         return sessions.length >= MARK_LENGTH && bytes.getLong() == 0 ? bytes.getLong() : 0;
-    }
-
-    /** Of their mark in {@link #RULES}; -1 if the state machine was not told of these sessions. */
-    private static int positionOfRules(byte[] sessions) {
-        return RULES.indexOf(markOf(sessions));
     }
 
     public static byte[] withSchemas(byte[] schemas, byte[] sessions) {
@@ -222,41 +225,12 @@ public final class SnapshotSections {
                 + ByteBuffer.wrap(sessions).order(ByteOrder.LITTLE_ENDIAN).getInt(MARK_LENGTH);
     }
 
-    /** Without the cursors and the rest of the feed's state. */
-    public static byte[] withoutFeed(byte[] sessions) {
-        if (hasMark(sessions, SCHEMAS)) {
-            return withSchemas(schemasIn(sessions), withoutFeed(without(SCHEMAS, sessions)));
-        }
+    /** What follows the state of the feed; unchanged unless it begins with that. */
+    private static byte[] withoutFeed(byte[] sessions) {
         return hasFeed(sessions) ? Arrays.copyOfRange(sessions, sectionEnd(sessions), sessions.length) : sessions;
     }
 
     private static boolean hasFeed(byte[] sessions) {
         return hasMark(sessions, FEED) || hasMark(sessions, FEED_WITH_OWNERS) || hasMark(sessions, FEED_WITH_EVENTS);
-    }
-
-    /**
-     * What a restored cluster keeps of the sessions in a backup; empty for nothing. It continues no session, but a state machine that saw them open
-     * must see them end (Rule 44).
-     */
-    public static byte[] afterRestore(byte[] sessions) {
-        if (hasMark(sessions, SCHEMAS)) {
-            return withSchemas(schemasIn(sessions), afterRestore(without(SCHEMAS, sessions)));
-        }
-        if (hasFeed(sessions)) {
-            return afterRestore(withoutFeed(sessions));
-        }
-        if (hasMark(sessions, VERSION)) {
-            // Without the forks, because the restored log gets a root of its own.
-            return withVersion(versionIn(sessions), new byte[0], afterRestore(without(VERSION, sessions)));
-        }
-        if (hasMark(sessions, TERMS) || hasMark(sessions, OUTPUTS)) {
-            return afterRestore(without(markOf(sessions), sessions));
-        }
-        if (positionOfRules(sessions) < 0) {
-            return hasMark(sessions, EVICTED) ? sessions : new byte[0];
-        }
-        ByteBuffer bytes = ByteBuffer.allocate(MARK_LENGTH + sessions.length).order(ByteOrder.LITTLE_ENDIAN);
-        mark(bytes, EVICTED);
-        return bytes.put(sessions).array();
     }
 }

@@ -15,10 +15,13 @@ import io.balsa.codec.CursorChange;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.feed.FeedCalls;
+import io.balsa.internal.membership.OfflineLog;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Claim;
 import io.balsa.internal.wire.CursorRequest.Verdict;
+import io.balsa.spi.SnapshotHead;
+import io.balsa.testing.MemoryJournal;
 import io.balsa.testing.MemoryNetwork;
 import io.balsa.testing.MemorySnapshotStore;
 import java.io.IOException;
@@ -102,6 +105,20 @@ class FeedResumeTest {
         List.copyOf(cluster.nodes.values()).forEach(cluster::kill);
         for (int id = 1; id <= 3; id++) {
             cluster.restore(id, backups, MemoryNetwork.membership(3));
+            cluster.start(id);
+        }
+    }
+
+    /** As 0.10.0 restored a file. */
+    private void restoreWithAJump(MemorySnapshotStore backups) throws IOException {
+        SnapshotHead head = backups.list().getFirst();
+        List.copyOf(cluster.nodes.values()).forEach(cluster::kill);
+        for (int id = 1; id <= 3; id++) {
+            cluster.empty(id);
+            try (MemoryJournal journal = cluster.open(id)) {
+                OfflineLog log = new OfflineLog(journal, () -> 0);
+                log.awaitDurable(log.writeBeginning(head, backups.read(head), MemoryNetwork.membership(3)));
+            }
             cluster.start(id);
         }
     }
@@ -270,17 +287,15 @@ class FeedResumeTest {
         assertLogChanged(local().tail("x", lost));
         assertLogChanged(local().tail(feed.checkpoint()));
         CommandFeed behind = local().tail("x", original);
-        assertThatThrownBy(() -> read(behind, 1))
-                .isInstanceOfSatisfying(GapException.class, gap -> behind.seek(gap.firstIndex()));
         assertThat(read(behind, 20)).isEqualTo(numbers(11, 30));
         secured.await(behind.commit());
     }
 
     @Test
-    void anIndexFromBeforeARestoreMeetsAGapAfterWhichTheCursorCanBeOpened() throws IOException {
+    void anIndexFromBeforeTheJumpOfAnEarlierReleaseMeetsAGapAfterWhichTheCursorCanBeOpened() throws IOException {
         add(1, 5);
         long stored = after(5, local().tail("x", 1)).position();
-        restore(snapshotAll());
+        restoreWithAJump(snapshotAll());
         add(6, 8);
 
         for (long from : List.of(1L, stored)) {

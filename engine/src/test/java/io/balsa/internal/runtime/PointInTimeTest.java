@@ -246,7 +246,7 @@ class PointInTimeTest {
     }
 
     @Test
-    void cursorsAreGoneAndCheckpointsAreRefused() throws IOException {
+    void cursorsStayAndOnlyLostPositionsAreRefused() throws IOException {
         add(1);
         CommandFeed first = after(1, cluster.leader().calls.feeds().tail("in-snapshot", 1));
         Checkpoint kept = first.checkpoint();
@@ -260,11 +260,10 @@ class PointInTimeTest {
         LongStream.range(0, 5).forEach(this::add);
 
         assertThat(cluster.outcome(cluster.leader().calls.feeds().cursors(SecuredCluster.TIMEOUT)))
-                .isEmpty();
-        for (Checkpoint checkpoint : List.of(kept, lost)) {
-            assertThatThrownBy(() -> after(1, cluster.leader().calls.feeds().tail(checkpoint)))
-                    .isInstanceOf(LogChangedException.class);
-        }
+                .containsOnlyKeys("in-snapshot", "in-log");
+        after(6, cluster.leader().calls.feeds().tail(kept));
+        assertThatThrownBy(() -> after(1, cluster.leader().calls.feeds().tail(lost)))
+                .isInstanceOf(LogChangedException.class);
         assertThatThrownBy(() -> after(1, cluster.leader().calls.feeds().tail("plain", lost.index())))
                 .isInstanceOf(LogChangedException.class);
     }

@@ -32,7 +32,6 @@ import io.balsa.internal.statemachine.Service;
 import io.balsa.node.Counter;
 import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.SnapshotHead;
-import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.Transport;
 import io.balsa.testing.MemoryDisk;
 import io.balsa.testing.MemoryJournal;
@@ -347,15 +346,15 @@ final class TurnedCluster {
 
     /** All nodes are gone for good, and others begin with a backup: the newest snapshot of that store. */
     void restore(MemorySnapshotStore backups) throws IOException {
-        SnapshotHead backup = backups.list().getFirst();
+        RestorePoint backup = newestIn(backups);
         List.copyOf(nodes.values()).forEach(this::kill);
         for (int id = 1; id <= size; id++) {
             MemoryDisk disk = new MemoryDisk();
             disks.put(id, disk);
             stores.put(id, new MemorySnapshotStore());
-            try (SnapshotStore.Content content = backups.open(backup);
-                    MemoryJournal journal = new MemoryJournal(disk, store(id))) {
-                new OfflineLog(journal, this::wallMs).beginWith(backup, content, MemoryNetwork.membership(size));
+            try (MemoryJournal journal = new MemoryJournal(disk, store(id))) {
+                new KeptLog(backup, journal, MemoryNetwork.membership(size))
+                        .write(0, limits.maxCommandLength(), this::wallMs);
             }
             start(id);
         }
@@ -363,12 +362,12 @@ final class TurnedCluster {
 
     /** The directory of a node that does not run is replaced by a new one with notes, which begins with the newest snapshot of that store. */
     void restore(int id, MemorySnapshotStore backups, Membership members) throws IOException {
-        SnapshotHead backup = backups.list().getFirst();
-        empty(id);
-        try (SnapshotStore.Content content = backups.open(backup);
-                MemoryJournal journal = open(id)) {
-            new OfflineLog(journal, this::wallMs).beginWith(backup, content, members);
-        }
+        restore(id, newestIn(backups), members);
+    }
+
+    static RestorePoint newestIn(MemorySnapshotStore backups) throws IOException {
+        SnapshotHead head = backups.list().getFirst();
+        return RestorePoint.of("the backup", head, () -> backups.open(head));
     }
 
     /** The directory of a node that does not run is replaced by a new one with notes, which has the log up to that point. */

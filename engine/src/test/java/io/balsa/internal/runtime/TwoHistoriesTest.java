@@ -27,6 +27,7 @@ import io.balsa.internal.membership.SurvivingLog;
 import io.balsa.internal.membership.Survivor;
 import io.balsa.internal.membership.Survivors;
 import io.balsa.internal.membership.Timeline;
+import io.balsa.internal.restore.KeptLog;
 import io.balsa.internal.runtime.SessionCluster.Remote;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.wire.StatusFrames;
@@ -752,15 +753,13 @@ class TwoHistoriesTest {
     /** Node 3 is not started, and its clock is so far ahead of the others'. */
     private List<Node> restoreAndStartTwo(long aheadMs) throws IOException {
         cluster.snapshotAll();
-        var backups = nodes.store(1);
-        var backup = backups.list().getFirst();
+        var backup = TurnedCluster.newestIn(nodes.store(1));
         stop(FIRST_SITE);
         for (int id : FIRST_SITE) {
             nodes.empty(id);
-            try (var content = backups.open(backup);
-                    MemoryJournal journal = nodes.open(id)) {
-                new OfflineLog(journal, () -> id == 3 ? wallMs + aheadMs : wallMs)
-                        .beginWith(backup, content, fileOf(id));
+            try (MemoryJournal journal = nodes.open(id)) {
+                new KeptLog(backup, journal, fileOf(id))
+                        .write(0, Integer.MAX_VALUE, () -> id == 3 ? wallMs + aheadMs : wallMs);
             }
         }
         List<Node> started = start(1, 2);

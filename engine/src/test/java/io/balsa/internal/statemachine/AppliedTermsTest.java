@@ -3,7 +3,6 @@ package io.balsa.internal.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.internal.membership.Survivor.Entry;
-import io.balsa.internal.stored.SnapshotSections;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -32,13 +31,5 @@ class AppliedTermsTest {
 
         assertThat(AppliedTerms.lastAtMost(many, new Entry(1, 15))).isNull();
         assertThat(AppliedTerms.lastAtMost(many, new Entry(2, 25))).isEqualTo(new Entry(2, 25));
-    }
-
-    @Test
-    void aRestoredClusterKeepsNone() {
-        byte[] backup = SnapshotSections.withVersion(19, new byte[0], AppliedTerms.before(terms, new byte[0]));
-
-        assertThat(SnapshotSections.afterRestore(backup))
-                .isEqualTo(SnapshotSections.withVersion(19, new byte[0], new byte[0]));
     }
 }

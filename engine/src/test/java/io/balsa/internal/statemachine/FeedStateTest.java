@@ -61,4 +61,16 @@ class FeedStateTest {
         }
         assertThat(state.nextRejected(1)).isEqualTo(1000);
     }
+
+    @Test
+    void aStateThatWasSavedInsideABatchSkipsNothingAfterIt() {
+        FeedState saved = new FeedState();
+        saved.skip(2, 3);
+        saved.skip(5, 9);
+        saved.skip(12, 13);
+
+        saved.onRestored(6);
+
+        assertThat(LongStream.rangeClosed(1, 13).filter(saved::isSkipped)).containsExactly(2L, 3L, 5L, 6L);
+    }
 }

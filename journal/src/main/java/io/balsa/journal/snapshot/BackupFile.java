@@ -15,7 +15,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** A snapshot outside of any data directory. It has the same bytes as inside, see {@link SnapshotFormat}. One thread. */
+/** A snapshot outside of any data directory. It has the same bytes as inside, and what its cursors hold. See {@link SnapshotFormat}. One thread. */
 public final class BackupFile implements Closeable {
     private static final String UNFINISHED = ".unfinished";
 
@@ -50,13 +50,14 @@ public final class BackupFile implements Closeable {
      * @param warnings is told each newer snapshot that is passed over, and why
      * @throws IOException when there is no snapshot, none that is intact, something at {@code target} already, or that cannot be written
      */
-    public static SnapshotHead copyNewest(Path directory, Path target, Consumer<String> warnings) throws IOException {
+    public static SnapshotHead copyNewest(
+            Path directory, Path target, HeldSection.Source held, Consumer<String> warnings) throws IOException {
         requireVacant(target);
         Folder folder = new Folder(directory.resolve(SnapshotFiles.FOLDER));
         Set<Path> tried = new HashSet<>();
         for (Path snapshot = folder.next(tried); snapshot != null; snapshot = folder.next(tried)) {
             try {
-                SnapshotHead head = copy(snapshot, target);
+                SnapshotHead head = copy(snapshot, target, held);
                 reportRejected(folder, head.index(), warnings);
                 return head;
             } catch (IOException failure) {
@@ -136,10 +137,11 @@ public final class BackupFile implements Closeable {
         }
     }
 
-    private static SnapshotHead copy(Path snapshot, Path target) throws IOException {
+    private static SnapshotHead copy(Path snapshot, Path target, HeldSection.Source held) throws IOException {
         Path unfinished = unfinished(target);
         try {
             PrivateFiles.copy(snapshot, unfinished);
+            HeldSection.append(unfinished, 0, 0, held);
             SnapshotHead head = SnapshotFiles.requireIntact(unfinished);
             publish(unfinished, target);
             return head;

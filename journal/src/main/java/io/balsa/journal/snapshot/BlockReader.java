@@ -98,7 +98,7 @@ final class BlockReader {
         requireKnown(read);
         boolean isInOrder = section == 0
                 ? read == SnapshotFormat.HEAD
-                : read > section || read == section && section != SnapshotFormat.HEAD;
+                : read == SnapshotFormat.END || read > section || read == section && section != SnapshotFormat.HEAD;
         if (!isInOrder) {
             throw damage("a block of section " + read + " after one of section " + section);
         }
@@ -151,7 +151,7 @@ final class BlockReader {
     }
 
     private void requireKnown(int read) throws IOException {
-        if (read < SnapshotFormat.HEAD || read > SnapshotFormat.END) {
+        if (read < SnapshotFormat.HEAD || read > SnapshotFormat.HELD) {
             throw unknownFormat("content in section " + read);
         }
     }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -67,17 +68,34 @@ final class EventFiles implements EventStore {
 
     /** Finds the files, and deletes those that a crash has cut. */
     void load() throws IOException {
+        for (Path cut : find()) {
+            folder.delete(cut);
+        }
+        // The last process may have ended before it synced them. Syncing a clean file costs no write.
+        unsynced.addAll(files);
+        areNamesUnsynced = !files.isEmpty();
+    }
+
+    /** Of a stopped member, whose directory stays as it is. */
+    static EventFiles toRead(Folder folder) throws IOException {
+        EventFiles stored = new EventFiles(folder);
+        stored.find();
+        stored.close();
+        return stored;
+    }
+
+    /** @return the files that are not whole */
+    private List<Path> find() throws IOException {
+        List<Path> cut = new ArrayList<>();
         for (Path file : folder.files(ENDING)) {
             Span span = spanOf(String.valueOf(file.getFileName()));
             if (span != null && Files.size(file) == (long) HEADER + span.length() && divideIfLong(span)) {
                 files.add(span);
             } else if (span != null) {
-                folder.delete(file);
+                cut.add(file);
             }
         }
-        // The last process may have ended before it synced them. Syncing a clean file costs no write.
-        unsynced.addAll(files);
-        areNamesUnsynced = !files.isEmpty();
+        return cut;
     }
 
     /** @return null for the name of another program's file */

@@ -108,7 +108,7 @@ public final class HostBackupFile {
         return new IOException("the backup " + path + " is damaged: its end is missing or changed; use another copy");
     }
 
-    private static ByteBuffer read(FileChannel channel, long position, int length) throws IOException {
+    static ByteBuffer read(FileChannel channel, long position, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         while (bytes.hasRemaining()) {
             if (channel.read(bytes, position + bytes.position()) < 0) {
@@ -146,14 +146,19 @@ public final class HostBackupFile {
      * @throws IOException when there is something at {@code target} already, or that cannot be written
      */
     public static HostBackupFile copyNewest(
-            Path directory, Path target, int requiredGroup, IntPredicate groups, Consumer<String> warnings)
+            Path directory,
+            Path target,
+            int requiredGroup,
+            IntPredicate groups,
+            HeldSection.Source held,
+            Consumer<String> warnings)
             throws IOException {
         BackupFile.requireVacant(target);
         GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
         HostBackupFile backup = new HostBackupFile(target, new TreeMap<>());
         Path unfinished = BackupFile.unfinished(target);
         try {
-            try (Copying copying = backup.new Copying(unfinished, warnings)) {
+            try (Copying copying = backup.new Copying(unfinished, held, warnings)) {
                 if (!copying.add(requiredGroup, folders)) {
                     throw new NoSnapshot();
                 }
@@ -212,9 +217,11 @@ public final class HostBackupFile {
     private final class Copying implements AutoCloseable {
         private final Path file;
         private final FileChannel out;
+        private final HeldSection.Source held;
         private final Consumer<String> warnings;
 
-        Copying(Path file, Consumer<String> warnings) throws IOException {
+        Copying(Path file, HeldSection.Source held, Consumer<String> warnings) throws IOException {
+            this.held = held;
             this.file = file;
             this.warnings = warnings;
             PrivateFiles.write(file, buffer(Long.BYTES).putLong(MAGIC).array());
@@ -267,7 +274,10 @@ public final class HostBackupFile {
         }
 
         private void append(int groupId, InputStream snapshot) throws IOException {
-            Part part = new Part(out.size(), snapshot.transferTo(Channels.newOutputStream(out)));
+            long start = out.size();
+            snapshot.transferTo(Channels.newOutputStream(out));
+            HeldSection.append(file, start, groupId, held);
+            Part part = new Part(start, out.size() - start);
             heads.put(groupId, requireIntact(file, part));
             parts.put(groupId, part);
         }

@@ -25,6 +25,7 @@ import java.util.zip.CRC32C;
  * 2 state     what the state machine wrote
  * 3 sessions  of clients, as io.balsa.internal.statemachine.Session writes them
  * 4 timers    of the state machine, in their order: id, time, number (8 each)
+ * 6 held      only in a backup: the entries and events that cursors hold, as io.balsa.internal.restore.HeldFeed writes them
  * 5 end       one block: number of the blocks before it (8), bytes of the whole file (8), the checksum before it (4)
  * </pre>
  *
@@ -44,6 +45,7 @@ final class SnapshotFormat {
     static final int SESSIONS = 3;
     static final int TIMERS = 4;
     static final int END = 5;
+    static final int HELD = 6;
 
     static final int END_LENGTH = BLOCK_HEADER + 20;
 

@@ -1,6 +1,7 @@
 package io.balsa.journal.snapshot;
 
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.EventStore;
 import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -18,6 +19,9 @@ public final class SnapshotSource implements LogSource {
     private final List<SnapshotHead> heads;
     private final Opener opener;
     private final @Nullable IntFunction<@Nullable LogSource> groups;
+
+    /** Of a data directory, which has the files of events too. */
+    private @Nullable Folder folder;
 
     /** Opens one of the snapshots. */
     @FunctionalInterface
@@ -56,7 +60,13 @@ public final class SnapshotSource implements LogSource {
 
     /** Of the data directory of a node. */
     public static SnapshotSource ofNode(Path directory) throws IOException {
-        return of(directory, new Folder(directory.resolve(SnapshotFiles.FOLDER)));
+        Folder folder = new Folder(directory.resolve(SnapshotFiles.FOLDER));
+        return of(directory, folder).in(folder);
+    }
+
+    private SnapshotSource in(Folder withEvents) {
+        folder = withEvents;
+        return this;
     }
 
     /** Of one group in the data directory of a host. */
@@ -67,7 +77,9 @@ public final class SnapshotSource implements LogSource {
                 throw new IOException(folders.describeDiscarded(groupId));
             });
         }
-        return withBundled(of(directory, folders.folder(groupId)), folders.bundled(groupId), SmallSnapshot::content);
+        Folder folder = folders.folder(groupId);
+        return withBundled(of(directory, folder), folders.bundled(groupId), SmallSnapshot::content)
+                .in(folder);
     }
 
     /** Opens a snapshot of a bundle. */
@@ -131,6 +143,11 @@ public final class SnapshotSource implements LogSource {
     @Override
     public SnapshotStore.Content open(SnapshotHead head) throws IOException {
         return opener.open(head);
+    }
+
+    @Override
+    public @Nullable EventStore events() throws IOException {
+        return folder == null ? null : EventFiles.toRead(folder);
     }
 
     @Override

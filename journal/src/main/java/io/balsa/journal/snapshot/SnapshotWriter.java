@@ -98,6 +98,11 @@ final class SnapshotWriter implements SnapshotStore.Writing {
     }
 
     @Override
+    public OutputStream writeHeld() {
+        return new Output(SnapshotFormat.HELD);
+    }
+
+    @Override
     public InputStream readBack() throws IOException {
         writeEnd();
         SnapshotInUse written = file.readBack();

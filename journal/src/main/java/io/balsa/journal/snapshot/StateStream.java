@@ -16,6 +16,7 @@ final class StateStream extends InputStream implements SnapshotStore.Content {
     private final SnapshotHead head;
     private final Section sessions = new Section();
     private final Section timers = new Section();
+    private final Section held = new Section();
     private BlockReader blocks;
     private ByteBuffer content = NOTHING;
     private boolean isAtEnd;
@@ -67,7 +68,7 @@ final class StateStream extends InputStream implements SnapshotStore.Content {
             BlockReader.Position before = blocks.position();
             int section = blocks.next();
             while (section != SnapshotFormat.STATE && section != SnapshotFormat.END) {
-                (section == SnapshotFormat.SESSIONS ? sessions : timers)
+                (section == SnapshotFormat.SESSIONS ? sessions : section == SnapshotFormat.TIMERS ? timers : held)
                         .add(before, blocks.content().remaining());
                 before = blocks.position();
                 section = blocks.next();
@@ -105,6 +106,11 @@ final class StateStream extends InputStream implements SnapshotStore.Content {
         return open(timers);
     }
 
+    @Override
+    public InputStream readHeld() throws IOException {
+        return open(held);
+    }
+
     private InputStream open(Section section) throws IOException {
         skipState();
         return section.start == null
@@ -123,6 +129,7 @@ final class StateStream extends InputStream implements SnapshotStore.Content {
         blocks = file.blocksAfter(head);
         sessions.reset();
         timers.reset();
+        held.reset();
         content = NOTHING;
         isAtEnd = false;
         return true;

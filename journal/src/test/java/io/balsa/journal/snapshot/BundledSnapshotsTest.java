@@ -285,7 +285,8 @@ class BundledSnapshotsTest {
         write(2, 30);
 
         var heads = SnapshotFiles.checkGroups(directory, _ -> {});
-        HostBackupFile.copyNewest(directory, directory.resolve("backup"), CATALOGUE, _ -> true, _ -> {});
+        HostBackupFile.copyNewest(
+                directory, directory.resolve("backup"), CATALOGUE, _ -> true, HeldSection.Source.NONE, _ -> {});
         HostBackupFile backup = HostBackupFile.read(directory.resolve("backup"));
 
         assertThat(backup.heads()).containsOnlyKeys(1, 2, 300, CATALOGUE);
@@ -428,7 +429,8 @@ class BundledSnapshotsTest {
     }
 
     private HostBackupFile backUp(List<String> warnings) throws IOException {
-        return HostBackupFile.copyNewest(directory, directory.resolve("backup"), CATALOGUE, _ -> true, warnings::add);
+        return HostBackupFile.copyNewest(
+                directory, directory.resolve("backup"), CATALOGUE, _ -> true, HeldSection.Source.NONE, warnings::add);
     }
 
     private SnapshotStore group(int id) {

@@ -40,7 +40,7 @@ public final class Provisioning {
 
     /** As {@code balsa backup}: the newest snapshot of a node, which must have one. */
     public Backup backup(Node node) {
-        return new Backup(OfflineRestore.ofNewest(node.host().snapshots));
+        return new Backup(OfflineRestore.ofNewest(node.host().store, node.host().snapshots));
     }
 
     /** A copy of a node's data directory, for {@code balsa restore --to-index} with an index that the node has applied. */

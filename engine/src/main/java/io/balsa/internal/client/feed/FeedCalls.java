@@ -204,6 +204,12 @@ public final class FeedCalls {
                     || (code == Verdict.OTHER_OWNER.ordinal() && request.change() == CursorChange.OPEN)) {
                 return reader.apply(reply);
             }
+            if (code == Verdict.OTHER_LOG.ordinal()) {
+                String shared = new String(readRest(reply.position(1 + Long.BYTES)), US_ASCII);
+                throw new LogChangedException(
+                        failure(request) + otherLog(request.index()),
+                        shared.isEmpty() ? null : Checkpoint.parse(shared));
+            }
             if (code < Verdict.values().length) {
                 throw refusal(request, Verdict.values()[code]);
             }
@@ -236,7 +242,6 @@ public final class FeedCalls {
             case OTHER_NAME ->
                 "it belongs to a client with another name in its certificate; use another cursor, or delete this one"
                         + " with the role operate";
-            case OTHER_LOG -> otherLog(request.index());
             case AMBIGUOUS ->
                 "the cluster was recovered or restored, and this cursor has not been used since, so index "
                         + request.index()
@@ -249,7 +254,7 @@ public final class FeedCalls {
         String message = failure(request) + why;
         return switch (verdict) {
             case MISSING, OTHER_OWNER -> new CursorLostException(message);
-            case BEYOND_LOG, OTHER_LOG, AMBIGUOUS -> new LogChangedException(message);
+            case BEYOND_LOG, AMBIGUOUS -> new LogChangedException(message);
             default -> new Refusal(message, false, verdict);
         };
     }

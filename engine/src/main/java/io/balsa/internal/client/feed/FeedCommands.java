@@ -68,9 +68,11 @@ final class FeedCommands implements Command {
         clear();
         eventHeader = FeedModes.hasStoredEvents(mode) ? StoredEvent.EVENT : 0;
         int length = answer.length();
+        // Blocks of stored events have all topics, and are only copied.
+        boolean isDecoded = FeedModes.hasEvents(mode) && mode != FeedMode.STORED_EVENTS;
         for (int offset = 0; offset < length; offset += entry.frameLength()) {
             if (!entry.wrap(answer.page(), offset).isValid(length - offset, checksum)
-                    || (FeedModes.hasEvents(mode) && isEvents(entry) && !areWhole(answer.topics))) {
+                    || (isDecoded && isEvents(entry) && !areWhole(answer.topics))) {
                 return false;
             }
         }

@@ -103,10 +103,10 @@ final class FeedCursor {
 
     private void onOpeningFailed(Throwable cause) {
         String message = String.valueOf(cause.getMessage());
-        if (cause instanceof LogChangedException) {
+        if (cause instanceof LogChangedException changed) {
             // The attempt is kept, so that each poll fails. Another one could succeed merely because the log has grown.
             onOtherLog();
-            throw new LogChangedException(message);
+            throw changed;
         }
         opening = null;
         openAtNs = calls.nowNs() + RETRY_NS;

@@ -1,5 +1,6 @@
 package io.balsa.internal.client.feed;
 
+import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.CommandFeed.CursorLostException;
 import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.CommandFeed.GapException;
@@ -7,6 +8,7 @@ import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.codec.FeedMode;
 import io.balsa.internal.wire.FeedModes;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a member's refusal of a fetch into the exception for its reader. */
 final class FeedFailures {
@@ -26,7 +28,7 @@ final class FeedFailures {
         return switch (answer.status) {
             case GAP -> gap(answer, mode, position);
             case DENIED -> new FeedException(denial(answer));
-            case OTHER_LOG -> new LogChangedException(FeedCalls.otherLog(position));
+            case OTHER_LOG -> new LogChangedException(FeedCalls.otherLog(position), lastShared(answer));
             case CURSOR_LOST ->
                 new CursorLostException(
                         "another reader has taken this feed's cursor over, or the cursor was deleted or lost in a"
@@ -36,6 +38,13 @@ final class FeedFailures {
                         "this client has as many readers at its member as balsa.limits.max-clients allows; close feeds, or read several topics with one");
             default -> new FeedException("the member has answered with the unexpected status " + answer.status);
         };
+    }
+
+    /** Members of 0.10.0 name none, and leave the term at 0. */
+    private static @Nullable Checkpoint lastShared(FeedFetch answer) {
+        return answer.term > 0 && answer.next > 0 && answer.history >= 0
+                ? new Checkpoint(answer.next, answer.term, 0, answer.history)
+                : null;
     }
 
     private static String denial(FeedFetch answer) {

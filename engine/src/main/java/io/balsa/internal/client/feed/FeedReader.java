@@ -12,6 +12,8 @@ import io.balsa.internal.wire.CursorRequest.Verdict;
 import io.balsa.internal.wire.FeedModes;
 import io.balsa.internal.wire.Topics;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.EventStore.Place;
+import io.balsa.spi.EventStore.Span;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
@@ -142,6 +144,18 @@ final class FeedReader implements CommandFeed, LogFeed {
     @Override
     public int pollEntries(EntryHandler handler, Duration timeout) {
         return poll(FeedMode.LOG, null, Objects.requireNonNull(handler, "handler"), timeout);
+    }
+
+    @Override
+    public int pollBlocks(BlockHandler handler, Duration timeout) {
+        EntryHandler ofPage = frame -> {
+            byte[] events = new byte[frame.length()];
+            frame.buffer().getBytes(frame.offset(), events);
+            Place from = new Place(delivering.from, delivering.fromEvents);
+            handler.onBlock(new Span(from, new Place(pageEnd.index, pageEnd.events), events.length), events);
+            handled.set(pageEnd);
+        };
+        return poll(FeedMode.STORED_EVENTS, null, ofPage, timeout);
     }
 
     /** One of the handlers is null. */

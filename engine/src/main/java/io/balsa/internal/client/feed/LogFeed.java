@@ -2,6 +2,7 @@ package io.balsa.internal.client.feed;
 
 import io.balsa.api.CommandFeed;
 import io.balsa.spi.EntryFrame;
+import io.balsa.spi.EventStore;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
@@ -31,6 +32,9 @@ public interface LogFeed {
      * @return the number of entries delivered
      */
     int pollEntries(EntryHandler handler, Duration timeout);
+
+    /** As {@link #pollEntries}, for the events of all kinds as the members store them. It needs no entries. */
+    int pollBlocks(BlockHandler handler, Duration timeout);
 
     /** As {@link CommandFeed#restore}, for the whole snapshot. What the reader leaves unread is fetched and verified too. */
     SnapshotHead restoreWhole(ContentReader reader, Duration timeout) throws IOException;
@@ -67,6 +71,11 @@ public interface LogFeed {
     interface EntryHandler {
         /** @param entry verified; valid only during this call */
         void onEntry(EntryFrame entry);
+    }
+
+    @FunctionalInterface
+    interface BlockHandler {
+        void onBlock(EventStore.Span span, byte[] events);
     }
 
     @FunctionalInterface

@@ -50,6 +50,7 @@ public final class HostRestore {
     private final Catalogue old;
     private final SnapshotHead catalogueHead;
     private final Iterable<Catalogue.Entry> oldGroups;
+    private final List<String> gaps = new ArrayList<>();
     private boolean mayHaveTimers;
     /** Null unless the new cluster is a drill. */
     private @Nullable List<Member> avoidedByDrill;
@@ -200,9 +201,7 @@ public final class HostRestore {
             Journal view = journal.open(Catalogue.GROUP_ID);
             new OfflineLog(view, wall)
                     .writeBeginning(
-                            headOf(catalogueHead, fingerprint),
-                            OfflineLog.onlyState(new ByteArrayInputStream(state.toByteArray())),
-                            hosts);
+                            headOf(catalogueHead, fingerprint), new ByteArrayInputStream(state.toByteArray()), hosts);
             markIfDrill(view);
             int replicas = 0;
             for (Catalogue.Entry group : catalogue.groups()) {
@@ -219,6 +218,11 @@ public final class HostRestore {
     /** After {@link #writeTo}: whether timers may be pending in a replica that was written. */
     public boolean mayHaveTimers() {
         return mayHaveTimers;
+    }
+
+    /** After {@link #writeTo}: as {@link RestorePoint#describeGaps}, for the replicas that were written. */
+    public List<String> describeGaps() {
+        return List.copyOf(gaps);
     }
 
     /** Hosts listen to each other only if this is the same for them. */
@@ -243,19 +247,15 @@ public final class HostRestore {
         Journal view = journal.open(spec.id());
         spec.keepIn(view);
         Membership members = spec.initialMembers(config.cluster().nodeId());
-        switch (beginning(spec.id())) {
-            case FromLog(RestorePoint point) -> {
-                new KeptLog(point, view, members, position -> OfflineSync.await(journal))
-                        .write(fingerprint, config.limits().maxCommandLength(), wall);
-                mayHaveTimers |= point.mayHaveTimers();
-            }
-            case FromSnapshot(SnapshotHead head, Snapshots snapshots) -> {
-                try (SnapshotStore.Content content = snapshots.open(spec.id())) {
-                    OfflineLog.ofGroup(view, wall, null).writeBeginning(headOf(head, fingerprint), content, members);
-                    mayHaveTimers |= RestorePoint.hasTimers(content);
-                }
-            }
-        }
+        RestorePoint point = switch (beginning(spec.id())) {
+            case FromLog(RestorePoint found) -> found;
+            case FromSnapshot(SnapshotHead head, Snapshots snapshots) ->
+                RestorePoint.of("the backup", head, () -> snapshots.open(spec.id()));
+        };
+        new KeptLog(point, view, members, _ -> OfflineSync.await(journal))
+                .write(fingerprint, config.limits().maxCommandLength(), wall);
+        mayHaveTimers |= point.mayHaveTimers();
+        point.describeGaps().forEach(gap -> gaps.add("in group " + spec.name() + ", " + gap));
         markIfDrill(view);
         OfflineSync.step(journal);
     }

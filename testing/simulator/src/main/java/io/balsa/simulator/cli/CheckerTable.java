@@ -39,6 +39,8 @@ final class CheckerTable {
             "only nodes play an upgrade",
             Demand.A_CURRENT_LEARNER.word(),
             "hosts have no standby site",
+            "FeedContinues",
+            "only nodes play restores",
             "OneHistory",
             "only nodes play operator errors",
             Demand.A_LEADER_ELECTED.word(),

@@ -131,6 +131,13 @@ final class FeatureChoice {
         return plan.with(plan.parameters().with(Parameter.PROVISIONING, mistake));
     }
 
+    /** Unless the plan has a mistake, which is played on the second cluster too. */
+    static Plan withRestoredFeed(Chance unused, Plan plan) {
+        return plan.parameters().get(Parameter.PROVISIONING) == 0
+                ? plan.with(plan.parameters().with(Parameter.PROVISIONING, Parameter.RESTORED_FEED))
+                : plan;
+    }
+
     /** Unless the plan has another such mistake. */
     static Plan withEmptyMajority(Chance unused, Plan plan) {
         return plan.parameters().get(Parameter.PROVISIONING) == 0

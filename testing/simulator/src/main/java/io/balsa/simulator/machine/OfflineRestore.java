@@ -1,7 +1,6 @@
 package io.balsa.simulator.machine;
 
 import io.balsa.api.Membership;
-import io.balsa.internal.membership.OfflineLog;
 import io.balsa.internal.restore.KeptLog;
 import io.balsa.internal.restore.RestorePoint;
 import io.balsa.internal.restore.RestorePoint.Target;
@@ -9,41 +8,28 @@ import io.balsa.journal.JournalConfig;
 import io.balsa.journal.JournalSource;
 import io.balsa.journal.JournalThreads;
 import io.balsa.journal.RecordJournal;
-import io.balsa.spi.Journal;
 import io.balsa.spi.LogSource;
 import io.balsa.spi.NodeIdentity;
-import io.balsa.spi.SnapshotHead;
-import java.io.ByteArrayInputStream;
+import io.balsa.spi.SnapshotStore;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.function.LongSupplier;
-import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /** A backup, and its restore onto a simulated disk by the code that {@code balsa restore} runs. Takes no simulated time. */
 public final class OfflineRestore {
-    private final long index;
-    private final Beginning beginning;
+    private final RestorePoint point;
 
-    /** Writes a journal that is empty. */
-    private interface Beginning {
-        void writeTo(Journal journal, Membership members, EpochClock wall) throws IOException;
+    private OfflineRestore(RestorePoint point) {
+        this.point = point;
     }
 
-    private OfflineRestore(long index, Beginning beginning) {
-        this.index = index;
-        this.beginning = beginning;
-    }
-
-    public static OfflineRestore ofNewest(SimSnapshots snapshots) {
-        SnapshotHead head = snapshots.list().getFirst();
-        try (InputStream read = snapshots.read(head)) {
-            byte[] state = read.readAllBytes();
+    public static OfflineRestore ofNewest(SimStore store, SimSnapshots snapshots) {
+        try {
+            CopiedSnapshots copied = new CopiedSnapshots(snapshots);
+            SnapshotStore.Content file = copied.toBackupFile(JournalSource.of(store.copy(), copied, _ -> copied));
             return new OfflineRestore(
-                    head.index(),
-                    (journal, members, wall) ->
-                            new OfflineLog(journal, wall).beginWith(head, new ByteArrayInputStream(state), members));
+                    RestorePoint.of("the backup", copied.snapshots().getFirst(), () -> file));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -57,9 +43,7 @@ public final class OfflineRestore {
             RestorePoint point = RestorePoint.of(source, new Target(index, Long.MAX_VALUE, index), warning -> {
                 throw new IllegalStateException(warning);
             });
-            return new OfflineRestore(
-                    index,
-                    (journal, members, wall) -> new KeptLog(point, journal, members).write(0, Integer.MAX_VALUE, wall));
+            return new OfflineRestore(point);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -67,7 +51,7 @@ public final class OfflineRestore {
 
     /** Last index that the backup reflects. */
     public long index() {
-        return index;
+        return point.index();
     }
 
     /** Makes the backup the state of an empty machine, in a cluster of these members. */
@@ -80,7 +64,7 @@ public final class OfflineRestore {
         machine.snapshots().open();
         try (RecordJournal journal =
                 new RecordJournal(machine.store(), identity, config, new AtOnce(machine.store()), machine::snapshots)) {
-            beginning.writeTo(journal, members, wallMs::getAsLong);
+            new KeptLog(point, journal, members).write(0, Integer.MAX_VALUE, wallMs::getAsLong);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

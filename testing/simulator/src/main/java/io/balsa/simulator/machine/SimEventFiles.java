@@ -112,6 +112,13 @@ public final class SimEventFiles implements EventStore {
         return true;
     }
 
+    /** On a disk that never fails. */
+    SimEventFiles copy() {
+        SimEventFiles copy = new SimEventFiles(chance, () -> {}, () -> 0);
+        copy.files.putAll(files);
+        return copy;
+    }
+
     /** How often {@link #harm} has hit. */
     public int harms() {
         return harms;

@@ -3,6 +3,7 @@ package io.balsa.simulator.run;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.AnswersInTime;
 import io.balsa.simulator.check.Checkers;
+import io.balsa.simulator.check.FeedContinues;
 import io.balsa.simulator.check.FeedTruth;
 import io.balsa.simulator.check.LeadSettles;
 import io.balsa.simulator.check.MajorityServes;
@@ -49,6 +50,7 @@ public final class Jury {
                 AnswersInTime.NAME,
                 TimersKeepPace.NAME,
                 FeedTruth.NAME,
+                FeedContinues.NAME,
                 ReplayTruth.NAME,
                 ORACLE,
                 LINEARIZABILITY,

@@ -66,6 +66,9 @@ final class ProvisioningMistakes {
     static long play(long seed, Parameters drawn, Consumer<Simulation> onBegin) {
         Chance chance = new Chance(seed).branch(BRANCH);
         int mistake = drawn.get(Parameter.PROVISIONING);
+        if (mistake == Parameter.RESTORED_FEED) {
+            return RestoredReaders.play(seed, drawn, onBegin);
+        }
         int nodes = switch (mistake) {
             case EDITED_FILES -> 1 + chance.below(2);
             case Parameter.EMPTY_MAJORITY -> 3 + 2 * chance.below(2);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.config.BalsaConfig;
+import io.balsa.internal.restore.RestorePoint;
 import io.balsa.journal.ChronicleJournal;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
@@ -16,6 +17,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,14 +40,14 @@ class RestoreCommandTest {
     @Test
     void aNodeDoesNotStartFromARestoreThatWasKilled() throws IOException {
         Path killed = folder.resolve("killed");
-        RestoreCommand.restore(node(machine), HEAD, state(() -> copy(machine, killed)), new DrillOptions());
+        RestoreCommand.restore(node(machine), point(() -> copy(machine, killed)), new DrillOptions());
 
         assertThatThrownBy(() -> start(killed).close())
                 .isInstanceOf(JournalException.class)
                 .hasMessageContaining("balsa restore");
         assertThat(killed.resolve("data")).doesNotExist();
 
-        RestoreCommand.restore(node(killed), HEAD, state(() -> {}), new DrillOptions());
+        RestoreCommand.restore(node(killed), point(() -> {}), new DrillOptions());
         assertRestored(killed);
         assertRestored(machine);
     }
@@ -55,8 +57,7 @@ class RestoreCommandTest {
         IOException full = new IOException("no space left");
         assertThatThrownBy(() -> RestoreCommand.restore(
                         node(machine),
-                        HEAD,
-                        state(() -> {
+                        point(() -> {
                             throw full;
                         }),
                         new DrillOptions()))
@@ -64,7 +65,7 @@ class RestoreCommandTest {
 
         assertThatThrownBy(() -> start(machine).close()).isInstanceOf(JournalException.class);
 
-        RestoreCommand.restore(node(machine), HEAD, state(() -> {}), new DrillOptions());
+        RestoreCommand.restore(node(machine), point(() -> {}), new DrillOptions());
         assertRestored(machine);
     }
 
@@ -86,7 +87,6 @@ class RestoreCommandTest {
     private static void assertRestored(Path machine) throws IOException {
         try (Journal journal = start(machine);
                 Stream<Path> names = Files.list(machine)) {
-            // It goes on far behind the backup, where no client of before has been.
             assertThat(journal.recovered().lastIndex()).isGreaterThan(HEAD.index());
             assertThat(journal.snapshots()).isNotNull();
             assertThat(names).containsExactly(machine.resolve("data"));
@@ -110,7 +110,12 @@ class RestoreCommandTest {
         void run() throws IOException;
     }
 
-    /** A state during which something happens. */
+    /** A backup during whose copy something happens. Its first reading only checks it. */
+    private static RestorePoint point(Step within) throws IOException {
+        AtomicBoolean isChecked = new AtomicBoolean();
+        return RestorePoint.of("the backup", HEAD, () -> state(isChecked.getAndSet(true) ? within : () -> {}));
+    }
+
     private static SnapshotStore.Content state(Step within) {
         return new SnapshotStore.Content() {
             @Override

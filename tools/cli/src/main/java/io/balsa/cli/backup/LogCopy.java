@@ -230,7 +230,11 @@ final class LogCopy implements AutoCloseable {
             bytesSinceSnapshotSought = 0;
             soughtSnapshot = offeredSnapshot;
             download = new SnapshotDownload(
-                    client, writer::copySnapshot, afterIndex, context.settings().timeout());
+                    client,
+                    writer::copySnapshot,
+                    afterIndex,
+                    !isAtGap,
+                    context.settings().timeout());
             context.background().execute(download);
         }
     }

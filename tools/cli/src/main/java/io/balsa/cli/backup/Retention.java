@@ -103,6 +103,7 @@ final class Retention {
                 client,
                 (head, content) -> new GroupWriter.Copy(head, new SnapshotCopies(staging).copy(head, content)),
                 group.newestSnapshotIndex() - 1,
+                false,
                 settings.timeout())) {
             download.run();
             GroupWriter.Copy copy = download.copy();

@@ -5,7 +5,11 @@ import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.membership.Lineage;
+import io.balsa.internal.restore.HeldFeed;
 import io.balsa.internal.statemachine.AppliedForks;
+import io.balsa.internal.statemachine.FeedState;
+import io.balsa.internal.statemachine.RuleVersions;
+import io.balsa.internal.stored.SnapshotSections;
 import io.balsa.journal.backup.GroupWriter;
 import io.balsa.spi.SnapshotHead;
 import io.balsa.spi.SnapshotStore;
@@ -16,10 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies the newest snapshot of a member in the background, on a feed of its own, so that the log keeps flowing meanwhile. */
 final class SnapshotDownload implements Runnable, AutoCloseable {
+    private static final long MAX_REPEATED_BYTES = 64 << 20;
+
     private final ReplicatedStateMachine client;
     private final Destination destination;
     private final long afterIndex;
+    private final boolean isOptional;
     private final Duration timeout;
+    private long heldFrom = Long.MAX_VALUE;
 
     private @Nullable CommandFeed feed;
     private boolean isClosed;
@@ -39,8 +47,17 @@ final class SnapshotDownload implements Runnable, AutoCloseable {
         GroupWriter.Copy copy(SnapshotHead head, SnapshotStore.Content content) throws IOException;
     }
 
-    /** @param afterIndex a snapshot up to this index is not wanted */
-    SnapshotDownload(ReplicatedStateMachine client, Destination destination, long afterIndex, Duration timeout) {
+    /**
+     * @param afterIndex a snapshot up to this index is not wanted
+     * @param isOptional whether the backup has a snapshot at that index, and can go on without another
+     */
+    SnapshotDownload(
+            ReplicatedStateMachine client,
+            Destination destination,
+            long afterIndex,
+            boolean isOptional,
+            Duration timeout) {
+        this.isOptional = isOptional;
         this.client = client;
         this.destination = destination;
         this.afterIndex = afterIndex;
@@ -53,6 +70,9 @@ final class SnapshotDownload implements Runnable, AutoCloseable {
             LogFeed.of(opened).restoreWhole(this::write, timeout);
             history = opened.checkpoint().history();
             isDisputed = LogFeed.of(opened).isSourceDisputed();
+            if (copy != null && heldFrom <= copy.head().index()) {
+                copyHeld(opened, copy);
+            }
         } catch (IOException | FeedException e) {
             failure = String.valueOf(e.getMessage());
         } finally {
@@ -75,6 +95,26 @@ final class SnapshotDownload implements Runnable, AutoCloseable {
         isOffered = true;
         copy = destination.copy(head, content);
         lineage = AppliedForks.in(content.sessions()).lineage();
+        // The backup command of 0.10.0 could not continue a directory with that section, after a rollback.
+        if (SnapshotSections.versionOf(content) >= RuleVersions.HELD_FEEDS) {
+            heldFrom = HeldFeed.neededFrom(FeedState.cursorsOf(content));
+        }
+    }
+
+    /**
+     * Each snapshot stands alone, so that retention may drop all before it. A cursor that has stalled would have the same part copied each time,
+     * so a large one is copied only if at least half of it is new. Until then the last snapshot and the log after it stay.
+     */
+    private void copyHeld(CommandFeed opened, GroupWriter.Copy to) throws IOException {
+        SnapshotHead head = to.head();
+        boolean isMostlyKnown = isOptional && afterIndex - heldFrom > head.index() - afterIndex;
+        try {
+            new HeldCopy(opened, head, timeout)
+                    .write(heldFrom, to.writing().writeHeld(), isMostlyKnown ? MAX_REPEATED_BYTES : Long.MAX_VALUE);
+        } catch (HeldCopy.TooLong repeated) {
+            isOffered = false;
+            throw repeated;
+        }
     }
 
     private synchronized void finish() {

@@ -43,6 +43,7 @@ final class BackupBarrier {
     private final Path directory;
     private final NodeIdentity member;
     private final Map<Integer, Log> logs = new HashMap<>();
+    private final Map<Integer, Catalogue.Entry> groups = new HashMap<>();
 
     private BackupBarrier(Path directory) throws IOException {
         this.directory = directory;
@@ -120,6 +121,11 @@ final class BackupBarrier {
         return logs.containsKey(groupId);
     }
 
+    /** Null for the log of nodes, and for the catalogue. */
+    Catalogue.@Nullable Entry group(int groupId) {
+        return groups.get(groupId);
+    }
+
     /** As {@link #require(Map)}, for a node. */
     void require(SnapshotHead copied) throws Failure {
         require(Map.of(member.groupId(), copied));
@@ -176,12 +182,13 @@ final class BackupBarrier {
         }
 
         void awaitGroups() throws Failure {
-            for (List<Catalogue.Entry> groups : ownGroups().stream()
+            for (List<Catalogue.Entry> some : ownGroups().stream()
                     .gather(Gatherers.windowFixed(GROUPS_AT_ONCE))
                     .toList()) {
                 List<Log> batch = new ArrayList<>();
                 try {
-                    for (Catalogue.Entry group : groups) {
+                    for (Catalogue.Entry group : some) {
+                        groups.put(group.spec().id(), group);
                         RaftClient client = connection.await(connection.client().clientOf(group));
                         batch.add(new Log(
                                 group.spec().id(), "group " + group.spec().name(), client));

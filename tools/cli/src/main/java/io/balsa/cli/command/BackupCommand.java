@@ -42,8 +42,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Backs up a running node or host into a file, follows a cluster, or verifies a backup.",
             "The file has every command that was acknowledged before: the leader confirms where the log ends, and the"
-                    + " member of DIR takes a snapshot up to there. Of a host it has the catalogue and that host's"
-                    + " groups.",
+                    + " member of DIR takes a snapshot up to there. It also has the commands and events that cursors"
+                    + " hold. Of a host it has the catalogue and that host's groups.",
             "DIR names the member's address and certificate. --config, --address and --cert override them."
         },
         mixinStandardHelpOptions = true)
@@ -160,7 +160,7 @@ final class BackupCommand implements Callable<Integer> {
         try {
             BackupFile.requireVacant(file);
             if (JournalDump.isOfHost(directory)) {
-                new HostBackups(out, err).backUp(directory, file, this::passBarrier, allowsDisputed);
+                new HostBackups(out, err).backUp(directory, file, passBarrier(), connection, allowsDisputed);
                 return ExitCode.OK;
             }
             SnapshotHead head = copy(file, skipped);
@@ -209,8 +209,9 @@ final class BackupCommand implements Callable<Integer> {
         requireAgreedState();
         BackupBarrier barrier = passBarrier();
         SnapshotHead head;
-        try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "copying")) {
-            head = BackupFile.copyNewest(directory, file, skipped::add);
+        try (StillBusy busy = new StillBusy(spec.commandLine().getErr(), "copying");
+                HeldFeeds held = new HeldFeeds(directory, barrier, connection, skipped::add)) {
+            head = BackupFile.copyNewest(directory, file, held, skipped::add);
         }
         try {
             requireAgreedState();

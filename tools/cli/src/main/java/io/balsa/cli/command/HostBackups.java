@@ -47,22 +47,20 @@ final class HostBackups {
         this.err = err;
     }
 
-    /** Has the host take its snapshots. */
-    @FunctionalInterface
-    interface Preparation {
-        /** Null if the copy may be stale. */
-        @Nullable
-        BackupBarrier passBarrier() throws Failure, IOException;
-    }
-
-    void backUp(Path directory, Path file, Preparation preparation, boolean allowsDisputed)
+    /** @param barrier null if the copy may be stale */
+    void backUp(
+            Path directory,
+            Path file,
+            @Nullable BackupBarrier barrier,
+            ConnectionOptions connection,
+            boolean allowsDisputed)
             throws IOException, Failure {
-        BackupBarrier barrier = preparation.passBarrier();
         GroupNotes before = notesIn(directory);
         HostBackupFile backup;
-        try (StillBusy busy = new StillBusy(err, "copying")) {
+        try (StillBusy busy = new StillBusy(err, "copying");
+                HeldFeeds held = new HeldFeeds(directory, barrier, connection, this::warn)) {
             backup = HostBackupFile.copyNewest(
-                    directory, file, Catalogue.GROUP_ID, id -> barrier == null || barrier.covers(id), this::warn);
+                    directory, file, Catalogue.GROUP_ID, id -> barrier == null || barrier.covers(id), held, this::warn);
         } catch (HostBackupFile.NoSnapshot none) {
             throw new UserError(
                     directory + " has no intact snapshot of the catalogue; " + TAKE_SNAPSHOTS + " and back up again. "
@@ -209,6 +207,7 @@ final class HostBackups {
         }
         warnOfNewerGroups(restore);
         int replicas = write(restore, host);
+        restore.describeGaps().forEach(this::warn);
         if (restore.mayHaveTimers()) {
             warn(LogRestore.OVERDUE_TIMERS);
         }

@@ -1,18 +1,14 @@
 package io.balsa.cli.command;
 
-import io.balsa.config.BalsaConfig;
 import io.balsa.internal.divergence.DivergenceMonitor;
 import io.balsa.internal.host.restore.HostPoints;
 import io.balsa.internal.host.restore.HostRestore;
 import io.balsa.internal.replay.Groups;
-import io.balsa.internal.restore.KeptLog;
 import io.balsa.internal.restore.RestorePoint;
 import io.balsa.internal.restore.RestorePoint.Target;
 import io.balsa.journal.backup.BackupDirectory;
 import io.balsa.journal.backup.Manifest;
-import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.replay.StoredLog;
-import io.balsa.spi.Journal;
 import io.balsa.spi.LogSource;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -94,18 +90,8 @@ final class LogRestore implements AutoCloseable {
         RestorePoint point = RestorePoint.of(source, target, this::warn);
         requireCommitted(point);
         drill.check(node, point.head());
-        BalsaConfig config = node.config();
-        try (NewDirectory made = NewDirectory.begin(node.directory())) {
-            try (Journal journal = node.openIn(made.path())) {
-                new KeptLog(point, journal, config.cluster().initialMembers())
-                        .write(0, config.limits().maxCommandLength(), SystemEpochClock.INSTANCE);
-                drill.applyTo(journal);
-            }
-            made.finish();
-        }
-        if (point.mayHaveTimers()) {
-            warn(OVERDUE_TIMERS);
-        }
+        RestoreCommand.restore(node, point, drill);
+        warningsOf(point).forEach(this::warn);
         reportNode(out, node, point.index(), point.timeMs());
         reportBehind(point.leftOutCount());
         if (point.snapshotIndex() < point.index()) {
@@ -113,6 +99,14 @@ final class LogRestore implements AutoCloseable {
         }
         out.println("restore every other member with --to-index " + point.index()
                 + (point.isKnownCommitted() ? "" : " --committed all") + ", from the same source");
+    }
+
+    static List<String> warningsOf(RestorePoint point) {
+        List<String> warnings = new ArrayList<>(point.describeGaps());
+        if (point.mayHaveTimers()) {
+            warnings.add(OVERDUE_TIMERS);
+        }
+        return warnings;
     }
 
     static String disputed(Path directory) {

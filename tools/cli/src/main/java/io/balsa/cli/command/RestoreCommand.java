@@ -1,20 +1,21 @@
 package io.balsa.cli.command;
 
-import io.balsa.api.Membership;
 import io.balsa.cli.console.StillBusy;
+import io.balsa.config.BalsaConfig;
 import io.balsa.internal.host.restore.HostPoints;
 import io.balsa.internal.host.restore.HostRestore;
-import io.balsa.internal.membership.OfflineLog;
+import io.balsa.internal.restore.KeptLog;
 import io.balsa.internal.restore.RestorePoint;
 import io.balsa.internal.restore.RestorePoint.Target;
 import io.balsa.journal.chronicle.NewDirectory;
 import io.balsa.journal.errors.FileErrors;
-import io.balsa.journal.snapshot.BackupFile;
 import io.balsa.journal.snapshot.HostBackupFile;
+import io.balsa.journal.snapshot.SnapshotCopies;
+import io.balsa.journal.snapshot.SnapshotSource;
 import io.balsa.spi.Journal;
 import io.balsa.spi.JournalException;
+import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;
-import io.balsa.spi.SnapshotStore;
 import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,7 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemEpochClock;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -188,42 +189,41 @@ final class RestoreCommand implements Callable<Integer> {
         if (drill.isDrill()) {
             restore.markAsDrill(drill.original());
         }
-        List<BackupFile> opened = new ArrayList<>();
-        try {
-            for (Map.Entry<String, Path> replacement : replacements.entrySet()) {
-                if (HostBackupFile.isOne(replacement.getValue())) {
-                    throw new UserError(replacement.getValue() + " is the backup of a host; --replace takes one"
-                            + " snapshot, as balsa replay --write-backup writes it");
-                }
-                BackupFile file = BackupFile.open(replacement.getValue());
-                opened.add(file);
-                restore.replace(replacement.getKey(), file.head(), groupId -> file.content());
-                out.println("group " + replacement.getKey() + " gets the state up to index "
-                        + file.head().index() + " from " + replacement.getValue());
+        for (Map.Entry<String, Path> replacement : replacements.entrySet()) {
+            if (HostBackupFile.isOne(replacement.getValue())) {
+                throw new UserError(replacement.getValue() + " is the backup of a host; --replace takes one"
+                        + " snapshot, as balsa replay --write-backup writes it");
             }
-            new HostBackups(out, spec.commandLine().getErr()).restore(restore, host, skipsMissing);
-        } finally {
-            CloseHelper.quietCloseAll(opened);
+            LogSource file = openIntact(replacement.getValue());
+            SnapshotHead head = file.snapshots().getFirst();
+            restore.replace(replacement.getKey(), head, _ -> file.open(head));
+            out.println("group " + replacement.getKey() + " gets the state up to index " + head.index() + " from "
+                    + replacement.getValue());
         }
+        new HostBackups(out, spec.commandLine().getErr()).restore(restore, host, skipsMissing);
     }
 
     private void restoreNode(StoppedNode node, Path file) throws IOException {
-        try (BackupFile backup = BackupFile.open(file);
-                SnapshotStore.Content content = backup.content()) {
+        try (LogSource backup = openIntact(file)) {
             requireNoOptionOfHosts();
-            SnapshotHead head = backup.head();
+            SnapshotHead head = backup.snapshots().getFirst();
             long timeMs = TimeStamps.millis(head.clusterTimeMs());
             if (stop.isGiven() && stop.index() != head.index() && stop.timeMs() != timeMs) {
                 throw new UserError(file + " has only index " + head.index() + " (" + Instant.ofEpochMilli(timeMs)
                         + ") and no log; leave out --to-index and --to-time, or restore from a continuous backup");
             }
             drill.check(node, head);
-            restore(node, head, content, drill);
-            if (RestorePoint.hasTimers(content)) {
-                spec.commandLine().getErr().println("balsa: warning: " + LogRestore.OVERDUE_TIMERS);
-            }
+            RestorePoint point = RestorePoint.of(file.toString(), head, () -> backup.open(head));
+            restore(node, point, drill);
+            PrintWriter err = spec.commandLine().getErr();
+            LogRestore.warningsOf(point).forEach(warning -> err.println("balsa: warning: " + warning));
             LogRestore.reportNode(spec.commandLine().getOut(), node, head.index(), timeMs);
         }
+    }
+
+    private static LogSource openIntact(Path file) throws IOException {
+        SnapshotCopies.verify(file);
+        return SnapshotSource.ofBackup(file);
     }
 
     /** Before the backup is read, which may take long. */
@@ -236,12 +236,12 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     /** Makes the data directory of a node that never ran. Until it is whole the node does not start. */
-    static void restore(StoppedNode node, SnapshotHead backup, SnapshotStore.Content content, DrillOptions drill)
-            throws IOException {
-        Membership members = node.config().cluster().initialMembers();
+    static void restore(StoppedNode node, RestorePoint point, DrillOptions drill) throws IOException {
+        BalsaConfig config = node.config();
         try (NewDirectory made = NewDirectory.begin(node.directory())) {
             try (Journal journal = node.openIn(made.path())) {
-                new OfflineLog(journal).beginWith(backup, content, members);
+                new KeptLog(point, journal, config.cluster().initialMembers())
+                        .write(0, config.limits().maxCommandLength(), SystemEpochClock.INSTANCE);
                 drill.applyTo(journal);
             }
             made.finish();
