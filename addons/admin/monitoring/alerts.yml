@@ -156,6 +156,21 @@ groups:
           summary: "{{ $labels.instance }} has not replaced a lost snapshot for 10 minutes"
           action: "Its log says why, and which entries are gone if no member has a copy: see docs/repair.md."
 
+      - alert: BalsaEventsDamaged
+        expr: balsa_events_damaged_total > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has found {{ $value }} damaged or missing files of events since it started"
+          action: "Readers get those events from other members. Check its disk, and that no job deletes its files."
+
+      - alert: BalsaEventsNotRepaired
+        expr: balsa_events_missing_index > 0
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has not replaced damaged events that a cursor holds for 10 minutes"
+          action: "Start the members that are down. If no member has those events, their reader has to cross a gap: see docs/develop/feed.md#gaps."
+
       - alert: BalsaReplicaDiverged
         expr: increase(balsa_divergence_detected_total[1h]) + balsa_divergence_fenced > 0
         labels: { severity: critical }

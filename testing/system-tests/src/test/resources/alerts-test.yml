@@ -235,6 +235,26 @@ tests:
           summary: "a has not repaired its journal for 10 minutes",
           action: "Its log names the entries, and the members that it waits for: see docs/repair.md." } } ]
 
+  - name: a replaces its damaged events, and b cannot
+    interval: 1m
+    input_series:
+      - { series: 'balsa_events_damaged_total{job="balsa", instance="a"}', values: "0 2x15" }
+      - { series: 'balsa_events_missing_index{job="balsa", instance="a"}', values: "0 70 0x14" }
+      - { series: 'balsa_events_missing_index{job="balsa", instance="b"}', values: "0 70x15" }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: BalsaEventsDamaged }
+      - eval_time: 2m
+        alertname: BalsaEventsDamaged
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: warning }, exp_annotations: {
+          summary: "a has found 2 damaged or missing files of events since it started",
+          action: "Readers get those events from other members. Check its disk, and that no job deletes its files." } } ]
+      - { eval_time: 10m, alertname: BalsaEventsNotRepaired }
+      - eval_time: 12m
+        alertname: BalsaEventsNotRepaired
+        exp_alerts: [ { exp_labels: { job: balsa, instance: b, severity: critical }, exp_annotations: {
+          summary: "b has not replaced damaged events that a cursor holds for 10 minutes",
+          action: "Start the members that are down. If no member has those events, their reader has to cross a gap: see docs/develop/feed.md#gaps." } } ]
+
   - name: one backup is dead, and a member that is cut off misjudges another
     interval: 1m
     input_series:

@@ -9,6 +9,7 @@ import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.ReceivedFrame;
+import io.balsa.spi.EventStore.Place;
 import io.balsa.spi.Journal;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
@@ -33,6 +34,7 @@ public final class Feed implements LoopPart {
     private @Nullable EventCopier copier;
 
     private boolean isCopyingEvents;
+    private long missingIndex;
     private long lastRelay;
     /** Of entries and events, up to the last turn. */
     private long seenBytes;
@@ -126,7 +128,9 @@ public final class Feed implements LoopPart {
                 ? Math.max(from, context.raft().firstIndex())
                 : from;
         from = mayCopy ? from : Long.MAX_VALUE;
-        boolean isAnyMissing = events.missingFrom(from) != null;
+        Place missing = events.missingFrom(from);
+        boolean isAnyMissing = missing != null;
+        missingIndex = missing == null || events.damagedFiles() == 0 ? 0 : missing.index();
         if (copier == null && isAnyMissing) {
             copier = new EventCopier(
                     events, context.raftConfig().electionTimeoutNs(), fetch -> server().onLocalRequest(fetch));
@@ -138,6 +142,16 @@ public final class Feed implements LoopPart {
     /** Whether it is fetching events that a cursor holds. */
     public boolean isCopyingEvents() {
         return isCopyingEvents;
+    }
+
+    /** How many files of events it has found damaged or missing since the start. */
+    public long damagedEventFiles() {
+        return events.damagedFiles();
+    }
+
+    /** After damage: the first index whose events a cursor holds, and this member has not fetched again; 0 for none. */
+    public long missingEventsIndex() {
+        return missingIndex;
     }
 
     /** Whether a reader may be waiting for commands. */

@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.core.RaftView;
 import io.balsa.internal.divergence.DivergenceMonitor;
+import io.balsa.internal.feed.Feed;
 import io.balsa.internal.request.LoadLimit;
 import io.balsa.internal.request.MessageBudget;
 import io.balsa.internal.statemachine.Service;
@@ -38,6 +39,9 @@ public interface LoopView {
 
     /** That of the node or host, for its totals. Loop thread. */
     MessageBudget messageBudget();
+
+    /** For what it reports. Loop thread. */
+    Feed feed();
 
     /** Compares the state machine with those of the other members. Loop thread, or before the first turn. */
     DivergenceMonitor divergence();

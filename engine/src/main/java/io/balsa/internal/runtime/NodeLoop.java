@@ -391,6 +391,11 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
     }
 
     @Override
+    public Feed feed() {
+        return parts.feed;
+    }
+
+    @Override
     public MessageBudget messageBudget() {
         return parts.messages.budget;
     }

@@ -18,12 +18,16 @@ public final class StateGauges {
     private long droppedResults;
     private long messageBytes;
     private long messageGaps;
+    private long damagedEventFiles;
+    private long missingEventsIndex;
 
     /** Of cursors with the same name, the one that is furthest behind counts. */
     public void add(LoopView loop) {
         Service service = loop.service();
         sessions += service.sessions();
         timers += service.pendingTimers();
+        damagedEventFiles += loop.feed().damagedEventFiles();
+        missingEventsIndex = Math.max(missingEventsIndex, loop.feed().missingEventsIndex());
         timersBehindMs = Math.max(timersBehindMs, loop.load().timers.behindMs());
         // Each group reports the totals of its host.
         resultBytes = Math.max(resultBytes, service.resultMemory().totalBytes());
@@ -36,6 +40,12 @@ public final class StateGauges {
     /** Filled separately, because a host leaves its catalogue out. */
     public CodeGauges code() {
         return code;
+    }
+
+    /** Adds what a status says about events and cursors. */
+    public void putInto(Map<String, ? super String> values) {
+        values.put("events_damaged", Long.toString(damagedEventFiles));
+        values.put("missing_events_index", Long.toString(missingEventsIndex));
     }
 
     /** Reads the system clock, because the cluster time stands still while nothing is logged. */
@@ -58,6 +68,12 @@ public final class StateGauges {
                 Map.of(),
                 (double) droppedResults));
         metrics.addAll(messageMetrics());
+        String damaged = "Files of events that were found damaged or missing.";
+        metrics.add(new Metric(
+                Metric.Kind.COUNTER, "balsa.events.damaged", "", damaged, Map.of(), (double) damagedEventFiles));
+        String missing =
+                "First index of damaged events that a cursor holds, and that are not fetched again yet; 0 for none.";
+        metrics.add(count("balsa.events.missing.index", missing, missingEventsIndex));
         metrics.add(count("balsa.timers.pending", "Timers that are scheduled and have not fired.", timers));
         String behind = "How far the leader holds back the cluster time, because timers need more time than they get.";
         metrics.add(new Metric(

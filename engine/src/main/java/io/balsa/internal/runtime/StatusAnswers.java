@@ -132,6 +132,9 @@ final class StatusAnswers {
         CodeGauges code = new CodeGauges();
         code.add(loop);
         code.putInto(values);
+        StateGauges gauges = new StateGauges();
+        gauges.add(loop);
+        gauges.putInto(values);
         StatusValues.addStorage(values, context.counters());
         addLoad(values, status.nodeId());
         loop.parts.stages.putInto(values);

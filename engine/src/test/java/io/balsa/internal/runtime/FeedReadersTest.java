@@ -9,13 +9,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.FeedException;
+import io.balsa.api.Identity;
+import io.balsa.config.LoopConfig;
+import io.balsa.config.SecurityConfig.Mode;
+import io.balsa.internal.client.CallEvents;
+import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.feed.FeedCalls;
+import io.balsa.internal.client.feed.LogFeed;
+import io.balsa.internal.client.remote.ClientLoop;
+import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.runtime.PublishingCluster.Reader;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.internal.security.CertificateName;
+import io.balsa.spi.EventStore.Span;
+import io.balsa.testing.CertifiedClient;
+import io.balsa.testing.MemoryClientTransport;
+import io.balsa.testing.MemoryNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -89,6 +103,54 @@ class FeedReadersTest {
         stuck.journal.holdDurability(false);
         cluster.publish(5);
         assertThat(reader.topics()).isEqualTo(cluster.published);
+    }
+
+    /** Reads up to the end in a client that stays with that member. */
+    private Reader readAsClientOf(Node member, @Nullable CertificateName certificate) {
+        ClientSettings settings = new ClientSettings(
+                "test",
+                0,
+                List.of(MemoryNetwork.address(member.id)),
+                nodes.limits,
+                LoopConfig.builder().build(),
+                ClientSettings.Times.DEFAULT,
+                null,
+                null,
+                true,
+                false,
+                null,
+                false);
+        PendingCalls calls = new PendingCalls(nodes.limits, nodes.clock::nowNs, 1, CallEvents.logged());
+        MemoryClientTransport transport = nodes.network.client();
+        transport.present(certificate);
+        ClientLoop client = new ClientLoop(settings, transport, calls, nodes.clock::nowNs, 1);
+        Reader reader = cluster.both(calls.forms().feeds().tail(1));
+        reader.feed.leaderTimeout(TIMEOUT);
+        reader.toEnd(() -> {
+            client.turn();
+            reader.feed.pollTopics(reader::onEvent, Duration.ZERO);
+        });
+        return reader;
+    }
+
+    @Test
+    void aStuckMemberPassesOnAClientThatReadsFromFollowers() {
+        Node stuck = stuckFollower();
+
+        Reader reader = readAsClientOf(stuck, null);
+
+        assertThat(reader.got).isEqualTo(cluster.published);
+        assertThat(LogFeed.of(reader.feed).sourceId()).isEqualTo(stuck.id);
+    }
+
+    @Test
+    void aStuckMemberFailsAReaderWhoseRightMayHaveEnded() {
+        nodes.network.security(Mode.REQUIRE);
+        nodes.nodes.values().forEach(node -> PublishingCluster.publisher(node).allows = (_, _) -> true);
+        Node stuck = stuckFollower();
+
+        assertThatThrownBy(() -> readAsClientOf(stuck, CertifiedClient.client("alice", Identity.Role.READ)))
+                .hasMessageContaining("its member is stuck");
     }
 
     @Test
@@ -169,6 +231,32 @@ class FeedReadersTest {
                     .isEqualTo(cluster.published);
         }
         assertThat(many).filteredOn(FeedReadersTest::isRefused).hasSizeBetween(30, 35);
+    }
+
+    @Test
+    void theStatusReportsDamagedEventsUntilTheyAreBack() {
+        cluster.hold();
+        cluster.compact();
+        Node node = nodes.follower();
+        Span lost = nodes.store(node.id).events().list().get(2);
+
+        damage(node, lost);
+        assertThat(node.loop.statusValues())
+                .containsEntry("events_damaged", "1")
+                .containsEntry("missing_events_index", "0");
+
+        nodes.nodes.keySet().stream()
+                .filter(id -> id != node.id)
+                .map(id -> nodes.store(id).events())
+                .forEach(files -> files.list().forEach(files::damage));
+        damage(node, nodes.store(node.id).events().list().getFirst());
+        assertThat(node.loop.statusValues()).containsEntry("missing_events_index", "1");
+    }
+
+    private void damage(Node node, Span file) {
+        nodes.store(node.id).events().damage(file);
+        nodes.store(node.id).events().scrub();
+        nodes.turns(200);
     }
 
     private static boolean isRefused(CommandFeed feed) {

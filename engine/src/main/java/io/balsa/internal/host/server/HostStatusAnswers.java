@@ -107,6 +107,7 @@ final class HostStatusAnswers {
         loop.statusValues().forEach((name, value) -> values.put(name, String.valueOf(value)));
         now.storage().putInto(values);
         StatusValues.addSyncTime(values, shard.disk.syncs.observedNs(), shard.groupConfig);
+        now.gauges().putInto(values);
         now.gauges().code().putInto(values);
         if (loop.clusterVersion() < now.gauges().code().clusterVersion()) {
             values.put(CodeGauges.CLUSTER_VERSION, Integer.toString(loop.clusterVersion()));

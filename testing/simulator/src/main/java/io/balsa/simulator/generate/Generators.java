@@ -80,6 +80,7 @@ public final class Generators {
             of("dropped-results", 0.12, FeatureChoice::withDroppedResults),
             exclusive("absent-witness", 0.02, SpreadTrouble::withAbsentWitness),
             exclusive("costly-timers", 0.02, CostlyTimers::draw),
+            exclusive("stuck-readers", 0.015, StuckReaders::draw),
             of("events", 0.12, EventTrouble::draw),
             of("message-bursts", 0.3, MessageTrouble::draw));
 

@@ -2,6 +2,7 @@ package io.balsa.simulator.hosts;
 
 import io.balsa.simulator.generate.Generators;
 import io.balsa.simulator.plan.Action;
+import io.balsa.simulator.plan.DemandAction;
 import io.balsa.simulator.plan.LifeAction;
 import io.balsa.simulator.plan.MemberAction;
 import io.balsa.simulator.plan.Parameter;
@@ -29,6 +30,7 @@ public final class HostPlans {
             case SiteAction.PromoteSite _ -> "hosts have no standby site";
             case SiteAction.RecoverByMistake _, SiteAction.RecoverTwin _ -> "only nodes are recovered by mistake";
             case SiteAction.RecoverAbsent _ -> "only a node is recovered twice without a start";
+            case DemandAction.ServeReaders _ -> "the disk that hangs would be that of another group's leader";
             case MemberAction _ -> "the catalogue decides which hosts are the members of a group";
             default -> null;
         };

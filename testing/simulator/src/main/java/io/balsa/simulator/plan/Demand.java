@@ -45,6 +45,8 @@ public enum Demand {
     A_QUERY_ENDS_ONE_MEMBER,
     /** On sound links no follower gives up a leader that still leads, whatever their timeouts: {@link DemandAction.KeepFollowers}. */
     FOLLOWERS_STAY,
+    /** Readers get their events beside a hung disk and from any checkpoint, and a name has only its share of cursors: {@link DemandAction.ServeReaders}. */
+    READERS_SERVED,
     /** While a minority has full disks, another node leads, and writes and reads through every node succeed. */
     A_FULL_MINORITY_STOPS_NOBODY,
     /** While all disks are full, a write through any node is refused for that reason. */

@@ -32,6 +32,14 @@ public sealed interface DemandAction extends Action {
         }
     }
 
+    /** For so long, the {@link ServedReaders} get their events, although the disk of a follower begins to hang. Nothing else may be wrong. */
+    record ServeReaders(long hangsAfterMs, long ms) implements DemandAction {
+        @Override
+        public boolean perform(Stage stage) {
+            return ServedReaders.watch(stage, hangsAfterMs, ms);
+        }
+    }
+
     /** The node that leads now still leads so long from now, in the same term. */
     record KeepLeader(long ms) implements DemandAction {
         @Override

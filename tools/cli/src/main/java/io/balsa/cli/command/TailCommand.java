@@ -336,7 +336,7 @@ final class TailCommand implements Callable<Integer> {
             chooseTopics(end);
             end.leaderTimeout(cluster.timeout());
             while (!isStopping && end.position() == CommandFeed.END) {
-                poll(end, _ -> {});
+                poll(end, new EventLines(_ -> {}, _ -> {}, Objects.requireNonNull(typed)::print));
             }
             return end.position() == CommandFeed.END ? null : end.checkpoint();
         }

@@ -257,6 +257,7 @@ final class Diagnosis {
                                 fullRedisPort(own),
                                 fullDisk(own),
                                 StorageReport.slowDisk(own),
+                                StorageReport.missingEvents(own),
                                 holdingCursor(own),
                                 StorageReport.heldLog(member.id(), answers.values().stream()),
                                 ClockNotes.of(own),

@@ -36,6 +36,7 @@ public record StorageReport(
                         Diagnosis.holdingUpgrade(own),
                         Diagnosis.fullDisk(own),
                         slowDisk(own),
+                        missingEvents(own),
                         cursor + group,
                         of(own).note())
                 .filter(problem -> !problem.isEmpty())
@@ -57,6 +58,14 @@ public record StorageReport(
                 ? "its disk is slow: a sync takes " + own.text("sync_ms")
                         + " ms; check the device, and what else writes to it"
                 : "";
+    }
+
+    /** Empty unless the member lacks damaged events that a cursor holds. */
+    static String missingEvents(NodeInfo own) {
+        long index = own.number("missing_events_index");
+        return index <= 0
+                ? ""
+                : "fetches damaged events from index " + index + " on from other members; if this lasts, none has them";
     }
 
     /** Whether there is anything to show. */

@@ -53,6 +53,20 @@ class DiagnosisTest {
     }
 
     @Test
+    void damagedEventsThatACursorHoldsNeedAttention() {
+        Map<String, String> fields = new HashMap<>(leader(100).fields());
+        fields.put("missing_events_index", "42");
+        Map<Integer, NodeInfo> answers = Map.of(1, new NodeInfo(fields), 2, follower(100));
+
+        assertThat(diagnosis(answers, answers).report().members().getFirst().note())
+                .contains("events from index 42");
+        assertThat(StorageReport.problemsOfHost(fields))
+                .singleElement()
+                .asString()
+                .contains("events from index 42");
+    }
+
+    @Test
     void aLeaderThatRefusesCallsForOverloadIsWell() {
         Map<String, String> fields = new HashMap<>(leader(100).fields());
         fields.putAll(Map.of("utilization_percent", "99", "refusals_per_second", "5000"));
