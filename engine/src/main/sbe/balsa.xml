@@ -644,7 +644,7 @@
 
     <!-- Between a client and a host. The envelope has the catalogue's group id. -->
 
-    <!-- The ids 40 and 41 are retired, and must never be used again. Clients of 0.9.0 still send 40, which a host drops -->
+    <!-- The ids 40 and 41 are retired, and must never be used again -->
 
     <sbe:message name="LogEndsRequest" id="92" sinceVersion="14" description="From a client to a host. Answered by LogEndsReply without waking a group; repeated until then">
         <field name="nonce" id="1" type="int64" sinceVersion="14" description="Echoed"/>

@@ -73,7 +73,7 @@ class TableContentTest {
     @ParameterizedTest
     @ValueSource(classes = {File.class, Named.class})
     void noResultDependsOnTheClassFile(Class<?> type) throws Exception {
-        // The results of 0.9.0 with the class file, which a cluster computes too while it is upgraded.
+        // The results of 0.9.0 with the class file, which a replay of its log must compute too.
         List<Object> expected = type == File.class
                 ? List.of(true, false, false, 1 ^ (31 * 97 + 32), false, true)
                 : List.of(true, true, true, 0, true, true);

@@ -167,7 +167,7 @@ final class ServiceEffects implements Effects {
         if (service.digest != null && service.clusterVersion() >= RuleVersions.SINGLE_BROADCASTS) {
             service.digest.addBroadcast(receivers, buffer, offset, length);
         } else if (service.digest != null) {
-            // As the members of 0.9.0 do.
+            // As 0.9.0 did, whose logs are replayed with the same digest.
             for (long session = nextSession(0); session != 0; session = nextSession(session)) {
                 service.digest.addMessage(session, buffer, offset, length);
             }

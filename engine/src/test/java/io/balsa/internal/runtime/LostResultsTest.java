@@ -490,7 +490,7 @@ class LostResultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {18, 19})
+    @ValueSource(ints = {19, 20})
     void aGatewayThatResumesAfterLostMessagesIsToldAndGetsAllNewOnes(int clientVersion) throws IOException {
         cluster.clientVersion = clientVersion;
         Remote before = cluster.keptAlive();
