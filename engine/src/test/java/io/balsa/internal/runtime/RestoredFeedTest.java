@@ -1,5 +1,6 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.node.Counter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -217,6 +218,30 @@ class RestoredFeedTest {
                     .isEqualTo(cluster.published);
             cluster.snapshotAll();
         }
+    }
+
+    /** The learner of a standby site begins with a snapshot, and has to copy what the cursor holds. */
+    @Test
+    void aPromotedLearnerServesTheCursorsOfTheLostSite() throws IOException {
+        cluster.publish(3);
+        exportAndCommit("exporter");
+        cluster.compact();
+        Checkpoint stored = exportAndCommit("exporter");
+        cluster.compact();
+        var learner = nodes.join(4);
+        cluster.secured.await(nodes.leader()
+                .cluster
+                .change(cluster.secured.change().putLearner(TurnedCluster.member(4)), Duration.ofSeconds(5)));
+        nodes.until("it has caught up", () -> learner.loop.appliedIndex() == nodes.leader().loop.appliedIndex());
+        nodes.turns(500);
+
+        nodes.recover(learner.id);
+        cluster.publish(2);
+
+        assertThat(learner.count(Counter.SNAPSHOTS_INSTALLED)).isOne();
+        assertThat(cluster.both(cluster.local().tail("exporter")).topics()).isEqualTo(cluster.published);
+        assertThat(cluster.both(cluster.local().tail("exporter", stored)).topics())
+                .isEqualTo(cluster.published);
     }
 
     @Test

@@ -99,6 +99,22 @@ final class CardsData extends Dataset implements CardTypes {
         }
     }
 
+    /** Only the file of 0.10.0 lacks the events. The backups that this release has made or resumed have the written row too. */
+    @Override
+    void checkRestored(Cluster cluster, String source) throws IOException {
+        List<String> ledger = lines("ledger.txt");
+        List<String> all = new ArrayList<>(lines("all-rows.txt"));
+        if (!source.equals("continuous")) {
+            all.add(WRITTEN_ROW);
+        }
+        try (CommandFeed feed = cluster.node(1).tail(CURSOR, Checkpoint.parse(ledger.getFirst()))) {
+            checkExport(feed, ledger.subList(1, ledger.size()), all, "the ledger after the restore of " + source);
+            Expect.that(!source.equals("first.backup"), "the exporter has met no gap");
+        } catch (CommandFeed.GapException gap) {
+            Expect.equal("the backup with a gap", "first.backup", source);
+        }
+    }
+
     private static void checkExport(CommandFeed feed, List<String> stored, List<String> all, String what) {
         List<String> rows = new ArrayList<>(stored);
         feed.topics(TOPIC);

@@ -148,4 +148,7 @@ abstract class Dataset {
     Path directory(int member) {
         return file(kind.prefix() + "-" + member);
     }
+
+    /** @param source the name of the backup from which that cluster was restored */
+    void checkRestored(Cluster cluster, String source) throws IOException {}
 }

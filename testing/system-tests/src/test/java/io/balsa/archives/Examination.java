@@ -198,6 +198,7 @@ final class Examination implements Runnable {
             }
             cluster.start();
             awaitAnswers(data, cluster, answers, expected);
+            data.checkRestored(cluster, String.valueOf(backup.getFileName()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.simulator.run;
 
+import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
@@ -82,6 +83,11 @@ final class RestoredReaders {
     }
 
     private void play() {
+        for (Node node : simulation.nodes()) {
+            node.crash();
+            node.storage().storeEvents();
+            node.start();
+        }
         if (chance.happens(0.5)) {
             simulation.useSessions();
         }
@@ -111,7 +117,7 @@ final class RestoredReaders {
         long point = source.appliedIndex();
         Backup backup = isFile ? provisioning.backup(source) : provisioning.copyDirectory(source, point);
         readers.forEach(reader -> reader.backedUp = reader.committed);
-        readers.stream().filter(_ -> chance.happens(0.2)).forEach(reader -> reader.read(Integer.MAX_VALUE));
+        readers.stream().filter(reader -> reader.hasCheckpoint && chance.happens(0.4)).forEach(Reader::drawLevel);
         write();
         readers.stream().filter(_ -> chance.happens(0.3)).forEach(Reader::readSome);
 
@@ -207,6 +213,21 @@ final class RestoredReaders {
             }
         }
 
+        /** Without its cursor, whose entries would be beyond the backup. */
+        void drawLevel() {
+            long end = leader().appliedIndex();
+            SimFeed open = Objects.requireNonNull(SimFeed.open(anyNode(), calls -> calls.tail(checkpoint)));
+            try (CommandFeed feed = withTopic(open.feed())) {
+                wanted = Integer.MAX_VALUE;
+                await(() -> poll(open) || feed.position() > end);
+                checkpoint = feed.checkpoint();
+            }
+        }
+
+        private CommandFeed withTopic(CommandFeed feed) {
+            return selection.hasEvents() ? feed.topics(TOPIC) : feed;
+        }
+
         void resume(long point) {
             if (!hasCheckpoint) {
                 committed = backedUp;
@@ -233,13 +254,10 @@ final class RestoredReaders {
             long end = leader().appliedIndex();
             SimFeed open = Objects.requireNonNull(
                     SimFeed.open(anyNode(), calls -> hasCheckpoint ? calls.tail(name, checkpoint) : calls.tail(name)));
-            try (CommandFeed feed = open.feed()) {
-                if (selection.hasEvents()) {
-                    feed.topics(TOPIC);
-                }
+            try (CommandFeed feed = withTopic(open.feed())) {
                 items.removeIf(item -> !hasCheckpoint && item.index() >= committed);
                 wanted = most;
-                await(() -> poll(open, end));
+                await(() -> poll(open) || (LogFeed.of(feed).cursorIndex() > 0 && feed.position() > end));
                 checkpoint = feed.checkpoint();
                 commit(open);
                 return null;
@@ -249,7 +267,7 @@ final class RestoredReaders {
         }
 
         /** @return whether it has read enough */
-        private boolean poll(SimFeed open, long end) {
+        private boolean poll(SimFeed open) {
             CommandFeed feed = open.feed();
             open.completeCalls();
             try {
@@ -258,7 +276,7 @@ final class RestoredReaders {
                     case WITH_EVENTS -> feed.pollWithEvents(this, Duration.ZERO);
                     case TOPICS -> feed.pollTopics(this::onEvent, Duration.ZERO);
                 }
-                return feed.position() > end;
+                return false;
             } catch (Enough stopped) {
                 return true;
             }

@@ -251,7 +251,7 @@ class HostBackupTest {
     }
 
     @Test
-    void aFeedDoesNotContinueAcrossARestore() throws IOException {
+    void aFeedContinuesOnlyInARestoreThatHasItsLog() throws IOException {
         restore(1, 1, backup(1), backup(2));
         start(folder, 1, 1);
         try (RaftHostClient client = client()) {
@@ -268,9 +268,8 @@ class HostBackupTest {
             assertLogChanged(running, again.tail(stored), again.tail("x", stored), again.tail("x", stored.index()));
 
             RaftNode next = replaceHost("second", later);
-            assertLogChanged(running, next.tail(stored), next.tail("x", stored));
-            long first = gapOf(next.tail("x", stored.index())).firstIndex();
-            assertThat(next.tail("x", first).poll(command -> {}, PATIENCE)).isPositive();
+            assertThat(next.tail(stored).poll(command -> {}, PATIENCE)).isPositive();
+            assertThat(next.tail("x", stored).poll(command -> {}, PATIENCE)).isPositive();
         }
     }
 

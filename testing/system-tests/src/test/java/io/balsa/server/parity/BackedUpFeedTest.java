@@ -1,5 +1,6 @@
 package io.balsa.server.parity;
 
+import io.balsa.harness.TestDisk;
 import java.io.File;
 import static io.balsa.server.parity.EmbeddedCluster.TIMEOUT;
 import static io.balsa.server.parity.EmbeddedCluster.eventually;
@@ -242,6 +243,46 @@ class BackedUpFeedTest {
 
         try (EmbeddedCluster restored = restore(backup().toString())) {
             assertContinues(restored, stored, 70_203);
+        }
+    }
+
+    @Test
+    void aFileThatHasNoRoomForTheEventsIsNotWritten() throws IOException {
+        TestDisk.inMemory(backup(), 2);
+        try (EmbeddedCluster cluster = start()) {
+            exportHalf(cluster);
+            publish(cluster, 3000, 0);
+
+            assertThat(run(2, "backup " + cluster.directory(1) + " " + backup().resolve("file")))
+                    .contains("could not be written");
+            assertThat(backup()).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void aContinuousBackupFreesItsFullDiskAndKeepsWhatTheCursorsHold() throws IOException {
+        TestDisk disk = TestDisk.inMemory(backup(), 6);
+        Checkpoint stored;
+        try (EmbeddedCluster cluster = start()) {
+            try (RunningBackup running = follow(cluster, "")) {
+                running.awaitComplete();
+                for (int i = 0; i < 30; i++) {
+                    publish(cluster, 0, 100_000);
+                }
+                stored = exportHalf(cluster);
+                running.awaitComplete();
+            }
+            disk.fill();
+            publish(cluster, 0, 0);
+            cluster.takeSnapshots(1);
+            try (RunningBackup running = follow(cluster, " --max-size 2MiB --retain 1s")) {
+                running.awaitComplete();
+            }
+        }
+        assertThat(base()).isGreaterThan(stored.index());
+
+        try (EmbeddedCluster restored = restore(backup().toString())) {
+            assertContinues(restored, stored, 200);
         }
     }
 
