@@ -1,6 +1,5 @@
 package io.balsa.internal.runtime;
 
-import io.balsa.node.Counter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -13,6 +12,7 @@ import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.restore.RestorePoint;
 import io.balsa.internal.restore.RestorePoint.Target;
 import io.balsa.internal.runtime.PublishingCluster.Reader;
+import io.balsa.node.Counter;
 import io.balsa.testing.MemoryNetwork;
 import io.balsa.testing.MemorySource;
 import java.io.IOException;
@@ -232,7 +232,9 @@ class RestoredFeedTest {
         cluster.secured.await(nodes.leader()
                 .cluster
                 .change(cluster.secured.change().putLearner(TurnedCluster.member(4)), Duration.ofSeconds(5)));
-        nodes.until("it has caught up", () -> learner.loop.appliedIndex() == nodes.leader().loop.appliedIndex());
+        nodes.until(
+                "it has caught up",
+                () -> learner.loop.appliedIndex() == nodes.leader().loop.appliedIndex());
         nodes.turns(500);
 
         nodes.recover(learner.id);

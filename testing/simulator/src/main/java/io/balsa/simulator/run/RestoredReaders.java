@@ -1,6 +1,5 @@
 package io.balsa.simulator.run;
 
-import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
@@ -11,6 +10,7 @@ import io.balsa.api.Outcome;
 import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
+import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.simulator.FeedSelection;
 import io.balsa.simulator.FeedSelection.Poll;
 import io.balsa.simulator.Node;
@@ -117,7 +117,9 @@ final class RestoredReaders {
         long point = source.appliedIndex();
         Backup backup = isFile ? provisioning.backup(source) : provisioning.copyDirectory(source, point);
         readers.forEach(reader -> reader.backedUp = reader.committed);
-        readers.stream().filter(reader -> reader.hasCheckpoint && chance.happens(0.4)).forEach(Reader::drawLevel);
+        readers.stream()
+                .filter(reader -> reader.hasCheckpoint && chance.happens(0.4))
+                .forEach(Reader::drawLevel);
         write();
         readers.stream().filter(_ -> chance.happens(0.3)).forEach(Reader::readSome);
 

@@ -1,7 +1,5 @@
 package io.balsa.server.parity;
 
-import io.balsa.harness.TestDisk;
-import java.io.File;
 import static io.balsa.server.parity.EmbeddedCluster.TIMEOUT;
 import static io.balsa.server.parity.EmbeddedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,9 +16,11 @@ import io.balsa.api.ResultWriter;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.cli.command.Operator;
+import io.balsa.harness.TestDisk;
 import io.balsa.internal.security.TestCertificates;
 import io.balsa.journal.backup.Manifest;
 import io.balsa.server.parity.EmbeddedCluster.Kind;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
