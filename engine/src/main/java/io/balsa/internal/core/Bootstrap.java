@@ -10,10 +10,16 @@ import java.util.List;
  * would elect a leader among themselves, although another member of that file already runs a cluster. So they first wait for all members
  * to answer, and do not found one at all once a member turns out to have a cluster, after a restart neither. They still follow its leader, and
  * vote for candidates that have its log. Only {@code balsa.raft.bootstrap-wait} limits the wait: a node cannot tell a first start from the loss of its directory.
+ *
+ * <p>A file may be older than the cluster's members. So a cluster that contacts this node also bars it if the file names none of its members, and
+ * a node that has nobody to wait for first listens for one.
  */
 final class Bootstrap {
     /** Members that start together answer each other within this many election timeouts, and are not reported. */
     private static final int QUIET_TIMEOUTS = 2;
+
+    /** Twice the longest pause between the attempts of a running member to connect, by default. */
+    private static final long LISTEN_NS = 2_000_000_000L;
 
     private static final long REMINDER_NS = 60_000_000_000L;
 
@@ -24,6 +30,10 @@ final class Bootstrap {
     private boolean isReported;
     private int reportedMissing;
     private long reportedAtNs;
+    /** A node of an existing cluster that has contacted this one, and is no voter of its file; 0 for none. */
+    private int stranger;
+
+    private boolean isStrangerReported;
 
     Bootstrap(RaftState state) {
         this.state = state;
@@ -35,6 +45,10 @@ final class Bootstrap {
             await();
         }
         if (hasWaited) {
+            if (stranger != 0 && !isStrangerReported && isFounder() && !isBarred()) {
+                isStrangerReported = true;
+                state.observer.onContactedByCluster(stranger);
+            }
             return;
         }
         if (!isStarted) {
@@ -42,10 +56,20 @@ final class Bootstrap {
             startedAtNs = state.nowNs();
         }
         boolean isOver = state.nowNs() - startedAtNs >= state.config.changes().bootstrapWaitNs();
-        hasWaited = !isFounder() || isOver || countMissing() == 0;
-        if (isWaiting() && state.nowNs() - startedAtNs >= QUIET_TIMEOUTS * state.config.electionTimeoutNs()) {
+        boolean isAlone = state.quorum().voters().length == 1;
+        hasWaited = !isFounder() || isOver || (isAlone ? hasListened() : countMissing() == 0);
+        if (isWaiting()
+                && !isAlone
+                && state.nowNs() - startedAtNs >= QUIET_TIMEOUTS * state.config.electionTimeoutNs()) {
             reportMissing();
         }
+    }
+
+    /** An operator who limits the wait has declared this a first start. */
+    private boolean hasListened() {
+        return stranger != 0
+                || state.config.changes().bootstrapWaitNs() != Long.MAX_VALUE
+                || state.nowNs() - startedAtNs >= LISTEN_NS;
     }
 
     private void reportMissing() {
@@ -102,7 +126,7 @@ final class Bootstrap {
 
     /** Whether this node may campaign, and vote for a candidate, with an empty log. */
     boolean isAllowed() {
-        return !isFounder() || hasWaited && !isBarred();
+        return !isFounder() || hasWaited && !isBarred() && stranger == 0;
     }
 
     /** Whether it still waits for members to answer. It introduces itself meanwhile, so that those who do not list it can. */
@@ -115,6 +139,9 @@ final class Bootstrap {
         boolean hasCluster = HistoryId.isCommitted(history) || history == HistoryId.UNNAMED;
         boolean isNews = state.history.awaitedMember() == 0
                 || !isBarred() && state.quorum().isVoter(member);
+        if (hasCluster && isFounder() && !state.quorum().isVoter(member)) {
+            stranger = member;
+        }
         if (hasCluster && isFounder() && isNews) {
             state.history.awaitClusterOf(member, false);
         }

@@ -41,6 +41,9 @@ public interface RaftObserver {
     /** This node has no log, and founds no cluster until these members have answered (Rule 35). Repeated while it waits. */
     default void onAwaitingFounders(List<Member> founders) {}
 
+    /** This node has no log, and founds no cluster, because a node that its file does not name has contacted it from one (Rule 35). Told once. */
+    default void onContactedByCluster(int nodeId) {}
+
     /** This node begins a new generation: who objected to it before does not any more. */
     void onReadmitted();
 

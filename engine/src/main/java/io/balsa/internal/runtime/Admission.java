@@ -3,6 +3,7 @@ package io.balsa.internal.runtime;
 import io.balsa.api.Member;
 import io.balsa.api.Membership;
 import io.balsa.api.Refusal;
+import io.balsa.codec.AppendEntriesDecoder;
 import io.balsa.codec.AppendReplyDecoder;
 import io.balsa.codec.ClientHelloDecoder;
 import io.balsa.codec.HistoryNoticeDecoder;
@@ -12,6 +13,8 @@ import io.balsa.codec.ReadIndexRequestDecoder;
 import io.balsa.codec.ReadmissionDecoder;
 import io.balsa.codec.ReadmissionReplyDecoder;
 import io.balsa.codec.VoteReplyDecoder;
+import io.balsa.codec.VoteRequestDecoder;
+import io.balsa.internal.membership.Configurations;
 import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.KnownIncarnations.Verdict;
@@ -64,6 +67,9 @@ public final class Admission {
     /** In place of a template: a client says hello to another cluster. */
     static final int HELLO_TO_ANOTHER_CLUSTER = -2;
 
+    /** In place of a template: a cluster of another history has this node as a member, and is no part of this node's. */
+    static final int FROM_FORMER_CLUSTER = -3;
+
     private final ReceivedFrame received = new ReceivedFrame();
     private final Envelope envelope;
     private final LoopCounters counters;
@@ -109,10 +115,13 @@ public final class Admission {
         memberIds = ids;
     }
 
-    /** The template of a frame from a member, or -1 when it was dropped. */
+    /** The template of a frame from a member, or a negative number when it was dropped. */
     public int admitPeer(DirectBuffer frame, int offset, int length) {
-        if (!isForThisGroup(frame, offset, length) || !isOfThisHistory()) {
+        if (!isForThisGroup(frame, offset, length)) {
             return -1;
+        }
+        if (!isOfThisHistory()) {
+            return isFromFormerCluster(frame) ? FROM_FORMER_CLUSTER : -1;
         }
         int sender = received.sender();
         boolean isSelf = sender == envelope.nodeId();
@@ -167,6 +176,32 @@ public final class Admission {
         return isHarmless(received.template()) || refuse(DropReason.CLUSTER);
     }
 
+    /**
+     * A sender that merely has this node in its file may be the second cluster itself. So its members must have changed through its log, or it
+     * must have heard a node under this id, and send it what only members get.
+     */
+    private boolean isFromFormerCluster(DirectBuffer frame) {
+        if (!HistoryId.isSound(received.history())
+                || !HistoryId.isCommitted(received.history())
+                || isMember(received.sender())) {
+            return false;
+        }
+        return switch (received.template()) {
+            case AppendEntriesDecoder.TEMPLATE_ID, VoteRequestDecoder.TEMPLATE_ID ->
+                received.receiverIncarnation() != 0;
+            case IntroductionDecoder.TEMPLATE_ID -> {
+                // The configuration of a restore comes from a file too.
+                IntroductionDecoder told = introductionIn(frame);
+                yield Configurations.isChange(told.index()) && told.term() > told.firstTerm();
+            }
+            default -> false;
+        };
+    }
+
+    private IntroductionDecoder introductionIn(DirectBuffer frame) {
+        return new IntroductionDecoder().wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+    }
+
     private static boolean isHarmless(int template) {
         return template == VoteReplyDecoder.TEMPLATE_ID
                 || template == AppendReplyDecoder.TEMPLATE_ID
@@ -203,8 +238,7 @@ public final class Admission {
     private int admitIntroduction(int sender, DirectBuffer frame) {
         int template = shaped(Speaker.MEMBER);
         if (template == IntroductionDecoder.TEMPLATE_ID) {
-            IntroductionDecoder introduction = new IntroductionDecoder()
-                    .wrap(frame, received.bodyOffset(), received.blockLength(), received.version());
+            IntroductionDecoder introduction = introductionIn(frame);
             if (introduction.recovery() > 0) {
                 events.onRecovered(sender, introduction.firstTerm());
             }

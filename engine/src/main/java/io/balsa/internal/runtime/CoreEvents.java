@@ -129,6 +129,15 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     }
 
     @Override
+    public void onContactedByCluster(int nodeId) {
+        log(
+                System.Logger.Level.WARNING,
+                "has no data, and founds no cluster, because node " + nodeId + " of an existing one has contacted it."
+                        + " If it has lost its data, list that cluster in balsa.cluster.members, and readmit it. For a"
+                        + " new cluster, use another name or address (see docs/operating.md#the-first-start)");
+    }
+
+    @Override
     public void onHandover(int successor, String why) {
         String what = successor == 0 ? "gives up the lead" : "hands the lead to node " + successor;
         log(System.Logger.Level.INFO, what + ", because " + why);

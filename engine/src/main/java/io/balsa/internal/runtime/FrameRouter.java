@@ -189,6 +189,10 @@ final class FrameRouter implements FrameReceiver {
 
     private int admitPeer(DirectBuffer frame, int offset, int length) {
         int template = histories.isStopped() ? -1 : admission.admitPeer(frame, offset, length);
+        if (template == Admission.FROM_FORMER_CLUSTER) {
+            histories.onFormerCluster(received.sender(), received.history());
+            return -1;
+        }
         if (template == HistoryNoticeDecoder.TEMPLATE_ID) {
             // Also from a removed member: a cluster may have given up on the learners that replace it.
             histories.onNotice(received, frame);

@@ -11,6 +11,7 @@ import io.balsa.internal.membership.Announcement;
 import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.StopNote;
+import io.balsa.internal.membership.TermGaps;
 import io.balsa.internal.membership.Timeline;
 import io.balsa.internal.peer.Links.Link;
 import io.balsa.internal.request.LoopContext;
@@ -20,6 +21,7 @@ import io.balsa.internal.wire.StatusFrames;
 import io.balsa.node.DropReason;
 import io.balsa.spi.CarrierSafeLogger;
 import io.balsa.spi.Journal;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rule 84: a recovered node announces its history to its members, and to those that the recovery gave up. A node whose history that replaces
- * stops. On a host, the catalogue does this for all groups. Loop thread.
+ * stops, and so does one that has founded a second cluster (Rule 35). On a host, the catalogue does this for all groups. Loop thread.
  */
 final class HistoryNotices {
     private static final System.Logger LOG = new CarrierSafeLogger("io.balsa.node");
@@ -215,17 +217,39 @@ final class HistoryNotices {
     }
 
     /**
+     * Rule 35: this node has lost its data and founded a cluster, while the members that it had could not reach it.
+     * A restore or recovery raises the term, and is the operator's choice.
+     */
+    void onFormerCluster(int sender, long id) {
+        long name = HexFormat.fromHexDigitsToLong(HistoryId.text(id));
+        if (stop.name() != name && !TermGaps.separates(1, raft.term())) {
+            stop = new StopNote(
+                    "node " + raft.envelope().nodeId() + " of cluster "
+                            + raft.envelope().clusterName()
+                            + " has stopped, because it began the history " + HistoryId.text(history.id())
+                            + " with an empty directory, and node " + sender + " of the history " + HistoryId.text(id)
+                            + " lists it as a member. The data directory is kept: balsa replay reads its commands. To"
+                            + " rejoin that cluster, move the directory away, list its members in balsa.cluster.members,"
+                            + " and readmit this node. If that cluster is the obsolete one, stop its nodes, and run balsa"
+                            + " recover --resume here. See \"Two clusters with the same name\" in docs/recovery.md",
+                    name);
+            stop.keepIn(journal);
+            other = null;
+        }
+    }
+
+    /**
      * Once a turn, while this node {@link #isStopped}. For an election timeout it passes the notice on, because the other members may not be
      * reached by the new history, and answers its author.
      *
-     * @throws RemovedException once that is done and the stop is durable, or at once if it is from before the start
+     * @throws RemovedException once that is done and the stop is durable
      */
     void pollStopped(long nowNs) {
         Announcement cause = other;
-        if (cause == null || (nowNs - heardAtNs > context.raftConfig().electionTimeoutNs() && journal.hasKeptNotes())) {
+        if ((cause == null || nowNs - heardAtNs > context.raftConfig().electionTimeoutNs()) && journal.hasKeptNotes()) {
             throw new RemovedException(stop.reason());
         }
-        if (nowNs - sentAtNs >= context.raftConfig().heartbeatIntervalNs()) {
+        if (cause != null && nowNs - sentAtNs >= context.raftConfig().heartbeatIntervalNs()) {
             sentAtNs = nowNs;
             sendToMembers(cause.encode());
             send(cause.author().id(), ownNotice(false));

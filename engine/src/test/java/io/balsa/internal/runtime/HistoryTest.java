@@ -18,6 +18,7 @@ import io.balsa.internal.core.BrokenInvariantException;
 import io.balsa.internal.membership.History;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.membership.OwnIncarnation;
+import io.balsa.internal.membership.StopNote;
 import io.balsa.internal.membership.SurvivingLog;
 import io.balsa.internal.membership.Survivor;
 import io.balsa.internal.membership.Survivors;
@@ -204,6 +205,109 @@ class HistoryTest {
         cluster.turns(LONG);
 
         assertThat(cluster.nodes.values()).noneMatch(Node::isLeader);
+    }
+
+    /** Node 1 has founded a cluster that now has three members, and has lost its directory. */
+    private void loseFirstOfThree(boolean hasGrown) {
+        waitAsByDefault();
+        startEmpty(hasGrown ? ONE : THREE, 1);
+        startEmpty(THREE, 2, 3);
+        add(1, 5);
+        for (int id : hasGrown ? List.of(2, 3) : List.<Integer>of()) {
+            long from = node(1).loop.raft().members().configurationIndex();
+            MembershipChange change = MembershipChange.from(from).put(TurnedCluster.member(id));
+            cluster.outcome(node(1).cluster.change(change, Duration.ofSeconds(10)));
+        }
+        cluster.turns(200);
+        cluster.kill(node(1));
+        cluster.empty(1);
+        cluster.turns(LONG);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeWhoseFileListsOnlyItselfFoundsNoClusterWhileItsMembersRun(boolean hasGrown) {
+        loseFirstOfThree(hasGrown);
+
+        try (CapturedLog log = new CapturedLog("io.balsa.node")) {
+            Node lone = cluster.start(1, ONE);
+            cluster.turns(LONG);
+
+            assertThat(lone.loop.raft().lastIndex()).isZero();
+            Awaitility.await()
+                    .until(() -> !log.containing("node 1 has no data, and founds no cluster")
+                            .isEmpty());
+        }
+
+        cluster.kill(node(1));
+        Node leader = cluster.leader();
+        cluster.start(1, THREE);
+        cluster.outcome(leader.cluster.readmit(1, Duration.ofSeconds(10)));
+        cluster.until("it has the state", () -> node(1).adder.sum() == 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLoneFounderStopsForGoodWhenItsMembersReturn(boolean haveMajority) {
+        loseFirstOfThree(true);
+        stopAll();
+        Node lone = cluster.start(1, ONE);
+        add(1, 1);
+
+        start(haveMajority ? new int[] {2, 3} : new int[] {2});
+        cluster.until("it stops", () -> lone.removal != null);
+
+        assertThat(lone.removal).hasMessageContainingAll("lists it as a member", "balsa.cluster.members", "readmit");
+        cluster.turns(LONG);
+        assertThat(node(2).removal).isNull();
+        stopAll();
+        Node again = cluster.start(1, ONE);
+        cluster.turns(1);
+        assertThat(again.removal)
+                .hasMessage(Objects.requireNonNull(lone.removal).getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLoneFounderStopsWhenAPartitionHeals(boolean hasGrown) {
+        loseFirstOfThree(hasGrown);
+        cluster.network.link(2, 1).cut();
+        cluster.network.link(3, 1).cut();
+        Node lone = cluster.start(1, ONE);
+        add(1, 1);
+
+        cluster.network.heal();
+
+        cluster.until("it stops", () -> lone.removal != null);
+    }
+
+    @Test
+    void aLoneFounderThatWasResumedByForceIgnoresItsFormerMembers() {
+        loseFirstOfThree(true);
+        stopAll();
+        Node lone = cluster.start(1, ONE);
+        add(1, 1);
+        start(2, 3);
+        cluster.until("it stops", () -> lone.removal != null);
+        try (MemoryJournal journal = cluster.open(1)) {
+            StopNote.of(journal.note(StopNote.NOTE)).resumed(true).keepIn(journal);
+        }
+
+        cluster.start(1, ONE);
+        cluster.turns(LONG);
+
+        assertThat(node(1).adder.sum()).isEqualTo(1);
+    }
+
+    @Test
+    void aNodeThatIsRestoredAloneIsNotStoppedByItsFormerMembers() throws IOException {
+        cluster.restore(1, twoBackups().getFirst(), ONE);
+        cluster.start(1, ONE);
+
+        start(2, 3);
+        cluster.turns(LONG);
+
+        assertThat(node(1).isLeader()).isTrue();
     }
 
     /** The other tests set a limit. */

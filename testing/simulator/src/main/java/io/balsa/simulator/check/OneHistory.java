@@ -84,6 +84,12 @@ public final class OneHistory implements StepObserver, NodeObserver {
         }
     }
 
+    /** A node that has founded a second cluster has stopped, because members of the first have run for a while. */
+    public void requireStopped(Node founder) {
+        count.judge();
+        require(!founder.isUp(), founder, "serves a second cluster beside the one that lists it");
+    }
+
     /** A restored cluster begins with the state that its backup was taken of, and without its sessions (Rule 67). */
     public void requireRestored(Node leader, long stateHash, int openSessions) {
         count.judge();

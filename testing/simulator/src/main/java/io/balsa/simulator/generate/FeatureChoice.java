@@ -139,9 +139,10 @@ final class FeatureChoice {
     }
 
     /** Unless the plan has another such mistake. */
-    static Plan withEmptyMajority(Chance unused, Plan plan) {
+    static Plan withEmptyMajority(Chance chance, Plan plan) {
+        int mistake = chance.below(3) == 0 ? Parameter.LONE_FOUNDER : Parameter.EMPTY_MAJORITY;
         return plan.parameters().get(Parameter.PROVISIONING) == 0
-                ? plan.with(plan.parameters().with(Parameter.PROVISIONING, Parameter.EMPTY_MAJORITY))
+                ? plan.with(plan.parameters().with(Parameter.PROVISIONING, mistake))
                 : plan;
     }
 

@@ -87,9 +87,9 @@ public enum Parameter {
     /**
      * A mistake of an operator, played on another cluster after the run. 1: grown by editing the files; 2: restored from different
      * backups; 3: founded again without one node; 4: restored again without one node; 5: a majority starts without its disks; 0: none.
-     * 6 is no mistake: a cluster with readers is restored.
+     * 6 is no mistake: a cluster with readers is restored. 7: the founder of a grown cluster starts without its disk.
      */
-    PROVISIONING(0, 0, 6),
+    PROVISIONING(0, 0, 7),
     /** 1: the state machine discards its state before it reads another member's snapshot. */
     DISCARDS_STATE(0, 0, 1),
     /** The interval in which nodes compare their state machines: 0 for never, else 10 or more. */
@@ -153,6 +153,9 @@ public enum Parameter {
 
     /** The value of {@link #PROVISIONING} that has a generator of its own. */
     public static final int EMPTY_MAJORITY = 5;
+
+    /** The value of {@link #PROVISIONING} that shares that generator. */
+    public static final int LONE_FOUNDER = 7;
 
     /** Likewise. */
     public static final int RESTORED_FEED = 6;

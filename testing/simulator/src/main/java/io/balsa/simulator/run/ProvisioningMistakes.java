@@ -43,6 +43,9 @@ final class ProvisioningMistakes {
     private static final int PATIENCE = 100;
 
     private static final long MOST_LATE_MS = 60_000;
+    /** Well within the time for which a lone founder listens. */
+    private static final long SLIGHTLY_LATE_MS = 1_500;
+
     private static final long OPERATOR_STEP_MS = 60_000;
 
     private final Simulation simulation;
@@ -72,6 +75,7 @@ final class ProvisioningMistakes {
         int nodes = switch (mistake) {
             case EDITED_FILES -> 1 + chance.below(2);
             case Parameter.EMPTY_MAJORITY -> 3 + 2 * chance.below(2);
+            case Parameter.LONE_FOUNDER -> 1;
             default -> 3;
         };
         Parameters parameters = Parameters.SIMPLEST
@@ -82,7 +86,7 @@ final class ProvisioningMistakes {
                 .with(Parameter.DELAY_SPREAD_US, drawn.get(Parameter.DELAY_SPREAD_US))
                 .with(Parameter.MAX_SYNC_US, drawn.get(Parameter.MAX_SYNC_US));
         SimulationOptions options =
-                mistake == Parameter.EMPTY_MAJORITY ? withDefaultWait(parameters) : parameters.options();
+                mistake >= Parameter.EMPTY_MAJORITY ? withDefaultWait(parameters) : parameters.options();
         try (Simulation simulation = new Simulation(seed, options)) {
             onBegin.accept(simulation);
             simulation.tell(() -> "--- another cluster, and a mistake of its operator");
@@ -93,6 +97,7 @@ final class ProvisioningMistakes {
                 case MIXED_RESTORE -> play.restoreFromDifferentBackups();
                 case FOUNDED_TWICE -> play.foundAgainWithoutOneNode();
                 case Parameter.EMPTY_MAJORITY -> play.startMajorityWithoutItsDisks();
+                case Parameter.LONE_FOUNDER -> play.startFounderWithoutItsDisk();
                 default -> play.restoreAgainWithoutOneNode();
             }
             return simulation.traceHash();
@@ -135,6 +140,39 @@ final class ProvisioningMistakes {
         late.forEach(Node::stop);
         cutPowerOfOne(emptied);
         pass(QUIET);
+    }
+
+    /** Its file still lists only itself. The other members start within its wait, or after it has founded a second cluster. */
+    private void startFounderWithoutItsDisk() {
+        List<Node> founder = List.copyOf(simulation.nodes());
+        Node lone = founder.getFirst();
+        write(founder, "the first bootstrap");
+        List<Node> added = new ArrayList<>();
+        for (int id = 2; id <= 3; id++) {
+            added.add(provisioning.editFile(id, SimulationOptions.of(3).members()));
+            added.getLast().start();
+            add(added.getLast(), simulation.nodes());
+        }
+        write(simulation.nodes(), "the first bootstrap");
+        simulation.nodes().forEach(Node::stop);
+        pass(1);
+        lone.wipe();
+        lone.start();
+        if (chance.happens(0.5)) {
+            checker.forbidFounding();
+            simulation.advance(Duration.ofMillis(chance.between(0, SLIGHTLY_LATE_MS)));
+            added.forEach(Node::start);
+            pass(QUIET);
+            cutPowerOfOne(simulation.nodes());
+            pass(QUIET);
+        } else {
+            write(founder, "the second bootstrap");
+            added.subList(0, 1 + chance.below(2)).forEach(Node::start);
+            pass(QUIET);
+            checker.requireStopped(lone);
+            added.stream().filter(node -> !node.isUp()).forEach(Node::start);
+        }
+        write(added, "the first bootstrap");
     }
 
     /** The new nodes are a majority of their files. The old ones start within the wait, or after it. */

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class EmbeddedCluster implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private static final String GROUP = "tally";
+    static final String GROUP = "tally";
 
     enum Kind {
         NODES,
@@ -141,7 +141,9 @@ final class EmbeddedCluster implements AutoCloseable {
                 .map(id -> "{ id = %d, address = \"%s\" }".formatted(id, address(id)))
                 .collect(Collectors.joining(", "));
         for (int id : ids()) {
-            Files.writeString(file(id), """
+            Files.writeString(
+                    file(id),
+                    """
                 balsa.cluster { name = parity, members = [ %s ] }
                 balsa.node.id = %d
                 balsa.journal.directory = "%s"
@@ -150,7 +152,9 @@ final class EmbeddedCluster implements AutoCloseable {
                 balsa.raft.priority-transfer-delay = 0s
                 balsa.host.sleep-after = 10ms
                 balsa.server.port = 0
-                """.formatted(members, id, directory(id)) + settings);
+                """.formatted(members, id, directory(id))
+                            + (size == 1 ? "balsa.raft.bootstrap-wait = 0s\n" : "")
+                            + settings);
         }
     }
 

@@ -27,7 +27,7 @@ record Resumption(StoppedNode node, boolean isHost) {
             out.println("nothing was changed; no newer history has stopped " + name);
             return false;
         }
-        String recovery = "recovery " + Long.toHexString(stop.name());
+        String recovery = "history " + Long.toHexString(stop.name());
         if (!isMeant) {
             out.println(stop.reason());
             out.println("nothing was changed; stop the nodes of " + recovery + ", and add --yes to resume");
