@@ -218,6 +218,20 @@ groups:
           summary: "{{ $labels.cursor }} of {{ $labels.job }} lacks the commands of the last {{ $value | humanizeDuration }}"
           action: "Start balsa backup --follow again. If that backup is retired, run balsa cursor delete."
 
+      - alert: BalsaCursorBehind
+        expr: max by (job, cursor) (balsa_cursor_lag_ratio) >= 0.5
+        labels: { severity: warning }
+        annotations:
+          summary: "the cursor {{ $labels.cursor }} of {{ $labels.job }} has used {{ $value | humanizePercentage }} of the log that it may hold"
+          action: "Let its reader catch up before it loses commands and events. If that reader is retired, run balsa cursor delete."
+
+      - alert: BalsaCursorOverrun
+        expr: max by (job, cursor) (balsa_cursor_lag_ratio) >= 1
+        labels: { severity: critical }
+        annotations:
+          summary: "the cursor {{ $labels.cursor }} of {{ $labels.job }} is beyond max-cursor-lag, so what it has not read is purged"
+          action: "Move its reader across the gap: see docs/develop/feed.md#gaps. If that reader is retired, run balsa cursor delete."
+
       - alert: BalsaMemoryNearlyFull
         expr: balsa_redis_memory_used_bytes / balsa_redis_memory_limit_bytes > 0.9
         for: 5m

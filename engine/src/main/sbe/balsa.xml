@@ -144,6 +144,7 @@
             <validValue name="COMMIT" sinceVersion="10" description="MOVE that names its `reader`">6</validValue>
             <validValue name="KEEP_EVENTS" sinceVersion="12" description="Names no cursor. From now on, members keep timer firings and session events for feeds, also in snapshots">7</validValue>
             <validValue name="REPLAY_RECORD" sinceVersion="19" description="Names no cursor, and is never in the log. Asks for the hashes of what the leader has computed, as io.balsa.internal.divergence.ReplayRecord stores them">8</validValue>
+            <validValue name="COMMIT_QUIET" sinceVersion="20" description="COMMIT whose reader has had nothing to read from `quietIndex` on. A TAKE with a checkpoint from there up to the cursor leaves the cursor where it is">9</validValue>
         </enum>
         <enum name="FeedMode" encodingType="uint8" description="What the pages of a feed hold">
             <validValue name="COMMANDS" description="The commands that were applied, and the state in a snapshot">0</validValue>
@@ -461,6 +462,7 @@
         <field name="isDisputed" id="14" type="BooleanType" sinceVersion="14" description="The state of the member differs from another's, and no majority has decided"/>
         <field name="fromEvents" id="15" type="int32" sinceVersion="20" description="Echoed"/>
         <field name="nextEvents" id="16" type="int32" sinceVersion="20" description="fromEvents of the next request. If it is not 0, nextIndex is fromIndex, and term and timeMs are of that entry"/>
+        <field name="outputIndex" id="17" type="int64" sinceVersion="20" description="Of the last command or event that the sender knows of, whether the reader gets it or not; 0: none"/>
         <data name="bytes" id="11" type="varDataEncoding"/>
     </sbe:message>
 
@@ -483,7 +485,7 @@
         <field name="lastIndex" id="4" type="int64"/>
     </sbe:message>
 
-    <sbe:message name="CursorEntry" id="64" sinceVersion="8" description="Payload of entries of type CURSOR and of their requests: no messageHeader. Only TAKE and COMMIT have the fields of version 10. The cursor's name follows, in ASCII">
+    <sbe:message name="CursorEntry" id="64" sinceVersion="8" description="Payload of entries of type CURSOR and of their requests: no messageHeader. Only TAKE and the COMMITs have the fields of version 10, and only COMMIT_QUIET those of version 20. The cursor's name follows, in ASCII">
         <field name="kind" id="1" type="ClusterRequestKind" description="Always CURSOR"/>
         <field name="change" id="2" type="CursorChange"/>
         <field name="index" id="3" type="int64" description="At which the reader resumes"/>
@@ -493,6 +495,9 @@
         <field name="checkpointTerm" id="7" type="int64" sinceVersion="10"/>
         <field name="checkpointTimeMs" id="8" type="int64" sinceVersion="10"/>
         <field name="checkpointHistory" id="9" type="int64" sinceVersion="10"/>
+        <field name="quietIndex" id="10" type="int64" sinceVersion="20" description="The position after the last command or event that the reader got"/>
+        <field name="quietEvents" id="11" type="int32" sinceVersion="20" description="How many events of that index lie behind it"/>
+        <field name="quietSelection" id="12" type="int64" sinceVersion="20" description="A hash of the mode and the topics"/>
     </sbe:message>
 
     <!-- Between members, about who is one -->

@@ -271,6 +271,26 @@ tests:
           summary: "backup-1 of balsa lacks the commands of the last 5m 0s",
           action: "Start balsa backup --follow again. If that backup is retired, run balsa cursor delete." } } ]
 
+  - name: an exporter is down until its cursor is overrun, and another keeps up
+    interval: 1m
+    input_series:
+      - { series: 'balsa_cursor_lag_ratio{job="balsa", instance="a", cursor="mailer"}', values: "0 0.25 0.5 0.75 1 1" }
+      - { series: 'balsa_cursor_lag_ratio{job="balsa", instance="b", cursor="mailer"}', values: "0 0.25 0.5 0.75 0.99 1" }
+      - { series: 'balsa_cursor_lag_ratio{job="balsa", instance="a", cursor="reports"}', values: "0.1x5" }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: BalsaCursorBehind }
+      - eval_time: 2m
+        alertname: BalsaCursorBehind
+        exp_alerts: [ { exp_labels: { job: balsa, cursor: mailer, severity: warning }, exp_annotations: {
+          summary: "the cursor mailer of balsa has used 50% of the log that it may hold",
+          action: "Let its reader catch up before it loses commands and events. If that reader is retired, run balsa cursor delete." } } ]
+      - { eval_time: 3m, alertname: BalsaCursorOverrun }
+      - eval_time: 4m
+        alertname: BalsaCursorOverrun
+        exp_alerts: [ { exp_labels: { job: balsa, cursor: mailer, severity: critical }, exp_annotations: {
+          summary: "the cursor mailer of balsa is beyond max-cursor-lag, so what it has not read is purged",
+          action: "Move its reader across the gap: see docs/develop/feed.md#gaps. If that reader is retired, run balsa cursor delete." } } ]
+
   - name: a hold stops compaction on a, and not on b
     interval: 1m
     input_series:

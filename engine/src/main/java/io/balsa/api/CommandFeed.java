@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * at its own pace, and the cluster never waits for it. Not thread safe, except for {@link #close}.
  */
 public interface CommandFeed extends AutoCloseable {
-    /** In place of an index: begin at the end of the committed log. That is fixed once {@link #position} returns another value. */
+    /** In place of an index: begin at the end of the committed log, before every later call of the same node or client. */
     long END = -1;
 
     /**
@@ -42,7 +42,7 @@ public interface CommandFeed extends AutoCloseable {
      * @throws CursorLostException if another reader has opened this feed's cursor, or the cursor was deleted
      * @throws FeedException if the feed, node or client is closed, the group was deleted, no leader can be reached, or the cluster refuses the
      *     reader; the message says why
-     * @throws IllegalStateException if it would block the event loop of the node or client
+     * @throws IllegalStateException if the feed has {@link #topics}, or the call would block the event loop of the node or client
      */
     int poll(Handler handler, Duration timeout);
 
@@ -92,7 +92,7 @@ public interface CommandFeed extends AutoCloseable {
     Checkpoint checkpoint();
 
     /**
-     * Sets how long the feed waits while its node or client has no contact with a leader. After that, {@link #poll} throws
+     * Sets how long the feed waits while its node or client has no leader, or no member serves what is committed. After that, {@link #poll} throws
      * a {@link FeedException}, and the next poll starts another such period. The default is {@code balsa.limits.feed-leader-timeout} on a
      * node, and one minute on a client.
      *
@@ -225,14 +225,17 @@ public interface CommandFeed extends AutoCloseable {
 
         default void onTimeReset(TimeReset reset) {}
 
-        /** As {@link TopicHandler#onEvent}. */
-        default void onEvent(Event event) {}
+        /** As {@link TopicHandler#onEvent}. The handler of a feed with topics must override it. */
+        default void onEvent(Event event) {
+            throw new IllegalStateException(
+                    "this handler would drop the events of the feed's topics; override onEvent");
+        }
     }
 
     /** Receives published events. */
     @FunctionalInterface
     interface TopicHandler {
-        /** @param event valid only during this call */
+        /** @param event valid only during this call; afterwards its methods throw {@link IllegalStateException} */
         void onEvent(Event event);
     }
 

@@ -33,8 +33,10 @@ public final class Feed implements LoopPart {
     /** Null unless events that a cursor holds are missing. */
     private @Nullable EventCopier copier;
 
+    /** Null until there is a cursor. */
+    private @Nullable CursorLagLog lags;
+
     private boolean isCopyingEvents;
-    private long missingIndex;
     private long lastRelay;
     /** Of entries and events, up to the last turn. */
     private long seenBytes;
@@ -110,6 +112,10 @@ public final class Feed implements LoopPart {
             server().onLocalRequest(fetch);
         }
         copyEvents();
+        if (service.feed().cursors() != null) {
+            lags = lags == null ? new CursorLagLog() : lags;
+            lags.update(service.feed(), context.raft().envelope().groupId());
+        }
         int work = server == null ? 0 : server.poll(appliedIndex, newBytes);
         return work == 0 ? 0 : work + context.transport().flush();
     }
@@ -128,9 +134,7 @@ public final class Feed implements LoopPart {
                 ? Math.max(from, context.raft().firstIndex())
                 : from;
         from = mayCopy ? from : Long.MAX_VALUE;
-        Place missing = events.missingFrom(from);
-        boolean isAnyMissing = missing != null;
-        missingIndex = missing == null || events.damagedFiles() == 0 ? 0 : missing.index();
+        boolean isAnyMissing = events.missingFrom(from) != null;
         if (copier == null && isAnyMissing) {
             copier = new EventCopier(
                     events, context.raftConfig().electionTimeoutNs(), fetch -> server().onLocalRequest(fetch));
@@ -151,7 +155,10 @@ public final class Feed implements LoopPart {
 
     /** After damage: the first index whose events a cursor holds, and this member has not fetched again; 0 for none. */
     public long missingEventsIndex() {
-        return missingIndex;
+        long from = Math.max(service.feed().neededFrom(), context.raft().firstIndex());
+        return copier != null && events.damagedFiles() > 0 && events.missingFrom(from) instanceof Place missing
+                ? missing.index()
+                : 0;
     }
 
     /** Whether a reader may be waiting for commands. */

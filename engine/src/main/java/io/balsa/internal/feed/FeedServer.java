@@ -427,10 +427,11 @@ final class FeedServer {
         return hasSent || reader.state != before;
     }
 
-    /** Whether it still waits for something that is committed. It is told so, and fails if that lasts. */
+    /** Whether it still waits for something that is committed. It is told so, and fails if that lasts. The search for a gap has its own limit. */
     private boolean isOwed(Reader reader) {
-        return reader.state != State.ANSWERED
-                && reader.state != State.SENDING
+        return (reader.state == State.WAITING
+                        || reader.state == State.READING
+                        || (reader.state == State.RELAYING && reader.isAhead))
                 && reader.fetch.wantedSnapshot == FeedFetch.COMMANDS
                 && reader.fetch.from <= raft.knownCommitIndex();
     }
@@ -768,6 +769,8 @@ final class FeedServer {
             reader.timeMs = reader.fetch.timeMs;
         }
         reader.fetch.status = status;
+        reader.fetch.outputIndex =
+                Math.max(reader.fetch.outputIndex, feed.service.feed().outputIndex());
         reader.fetch.isDisputed |= feed.isDisputed.getAsBoolean();
         reader.fetch.history = raft.envelope().history().id();
         reader.heardNs = context.clock().nowNs();
@@ -826,7 +829,7 @@ final class FeedServer {
     boolean isIdle() {
         for (int i = 0; i < readers.size(); i++) {
             Reader reader = readers.get(i);
-            boolean waitsForCommands = reader.state == State.WAITING && reader.fetch.from > appliedIndex;
+            boolean waitsForCommands = reader.state == State.WAITING && reader.fetch.from > raft.knownCommitIndex();
             if (reader.isInTransfer() || reader.state != State.ANSWERED && !waitsForCommands) {
                 return false;
             }

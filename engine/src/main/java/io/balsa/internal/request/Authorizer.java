@@ -117,13 +117,35 @@ public final class Authorizer {
             case SUBMIT, SUBMIT_BATCH, ONCE, ONCE_BATCH, SESSION -> commandRole;
             case CLUSTER -> {
                 if (CursorRequest.isOne(payload, offset, length)) {
-                    yield feedRole(client);
+                    yield isAboutOwnCursors(CursorRequest.decode(payload, offset, length))
+                            ? Role.READ
+                            : feedRole(client);
                 }
                 yield ClusterCalls.asksForMembers(payload, offset, length) ? Role.READ : Role.OPERATE;
             }
             default -> Role.OPERATE;
         };
         return refusal(client, needed);
+    }
+
+    /** A host's catalogue has no topics. A backup that may not read the log must leave no cursor behind. */
+    private boolean isAboutOwnCursors(@Nullable CursorRequest request) {
+        return request != null
+                && !request.name().startsWith("backup-")
+                && commandRole != Role.OPERATE
+                && switch (request.change()) {
+                    case OPEN, MOVE, DELETE, LIST -> true;
+                    default -> false;
+                };
+    }
+
+    /** The name of a client that may read only topics, and has only its own cursors; null for everybody else. */
+    @Nullable
+    String topicReaderOf(Requester from) {
+        Principal client = from.kind == Requester.CLIENT ? principalOf(from.source) : null;
+        return client == null || mayReadFeed(from.source)
+                ? null
+                : client.identity().name();
     }
 
     /** After {@link #authenticate}: why that client may not read the node's status; null if it may. */

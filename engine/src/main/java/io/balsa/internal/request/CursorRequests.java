@@ -7,13 +7,17 @@ import io.balsa.internal.core.Raft;
 import io.balsa.internal.statemachine.Cursors;
 import io.balsa.internal.statemachine.Cursors.Cursor;
 import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.statemachine.RuleVersions;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +26,24 @@ import org.jspecify.annotations.Nullable;
 final class CursorRequests {
     private static final byte[] NOTHING = {};
 
+    /** For a name that may not read the whole feed. All such names together leave a quarter of the cursors to the others. */
+    private static final int CURSORS_PER_NAME = 16;
+
     Supplier<byte[]> replayRecord = () -> NOTHING;
 
     private final LoopContext context;
     private final Service service;
     private final Answers answers;
+
+    /** New cursors whose entries are not applied yet, by their names. They count towards the limits. Empty and shared until the first. */
+    private Map<String, Creation> creations = Collections.emptyMap();
+
+    /**
+     * @param lastIndex its entry has no later index in that term
+     * @param client as {@link Authorizer#topicReaderOf}
+     */
+    private record Creation(
+            long term, long lastIndex, @Nullable String client) {}
 
     CursorRequests(LoopContext context, Service service, Answers answers) {
         this.context = context;
@@ -39,21 +56,40 @@ final class CursorRequests {
     CursorRequest admit(Requester from, DirectBuffer payload, int offset, int length) {
         CursorRequest request = CursorRequest.decode(payload, offset, length);
         Cursors cursors = service.feed().cursors();
+        String client = context.authorizer().topicReaderOf(from);
         if (!context.isLeader()) {
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (request == null) {
             answers.notAppended(from, Reason.FAILED);
-        } else if (!hasAppliedEarlierTerms()) {
-            // The state may lack cursors. The sender asks again.
+        } else if (!hasAppliedEarlierTerms()
+                || (client != null && service.clusterVersion() < RuleVersions.CURSOR_RIGHTS)) {
+            // The state may lack cursors, or not record whose they are. The sender asks again.
             answers.notAppended(from, Reason.NOT_LEADER);
         } else if (request.change() == CursorChange.LIST) {
-            answer(from, Verdict.DONE, cursors == null ? NOTHING : cursors.toBytes());
+            answer(
+                    from,
+                    Verdict.DONE,
+                    cursors == null
+                            ? NOTHING
+                            : cursors.toBytes(client == null ? _ -> true : cursors.namesOf(client)::contains));
         } else if (request.change() == CursorChange.REPLAY_RECORD) {
             answer(from, Verdict.DONE, replayRecord.get());
         } else if (request.change() == CursorChange.KEEP_EVENTS) {
             return admitKeepEvents(from);
+        } else if (client != null
+                && cursors != null
+                && cursors.has(request.name())
+                && !cursors.namesOf(client).contains(request.name())) {
+            // Also a cursor without a name, which the replicas would give to the first one.
+            answer(
+                    from,
+                    request.change() == CursorChange.MOVE ? Verdict.OTHER_OWNER : Verdict.OTHER_NAME,
+                    new byte[Long.BYTES]);
         } else {
-            return admitChange(from, request, cursors);
+            return admitChange(
+                    from,
+                    service.clusterVersion() < RuleVersions.QUIET_CURSORS ? request.withoutQuiet() : request,
+                    cursors);
         }
         return null;
     }
@@ -80,7 +116,7 @@ final class CursorRequests {
         if (verdict == null) {
             verdict = cursor != null && isExcluded(request, cursor)
                     ? Verdict.OTHER_OWNER
-                    : verdictWithoutEntry(request, cursors);
+                    : verdictWithoutEntry(request, cursors, context.authorizer().topicReaderOf(from));
         }
         if (verdict == Verdict.OTHER_LOG) {
             answer(from, verdict, lastSharedWith(request));
@@ -127,15 +163,41 @@ final class CursorRequests {
         return index >= raft.firstIndex() && raft.termAt(index) == raft.term();
     }
 
-    private @Nullable Verdict verdictWithoutEntry(CursorRequest request, @Nullable Cursors cursors) {
+    private @Nullable Verdict verdictWithoutEntry(
+            CursorRequest request, @Nullable Cursors cursors, @Nullable String client) {
         if (request.change() != CursorChange.OPEN) {
             Verdict withoutCursors = request.change() == CursorChange.DELETE ? Verdict.DONE : Verdict.MISSING;
             return cursors == null ? withoutCursors : null;
         }
-        boolean hasRoom = cursors == null
-                || cursors.has(request.name())
-                || cursors.size() < context.limits().maxClients();
-        return hasRoom ? null : Verdict.TOO_MANY;
+        return (cursors != null && cursors.has(request.name())) || reserve(request.name(), cursors, client)
+                ? null
+                : Verdict.TOO_MANY;
+    }
+
+    /** @return whether there is room for that new cursor */
+    private boolean reserve(String name, @Nullable Cursors cursors, @Nullable String client) {
+        Raft raft = context.raft();
+        creations = creations.isEmpty() ? new TreeMap<>() : creations;
+        creations
+                .entrySet()
+                .removeIf(each -> each.getKey().equals(name)
+                        || each.getValue().term != raft.term()
+                        || each.getValue().lastIndex <= service.reachedIndex()
+                        || (cursors != null && cursors.has(each.getKey())));
+        int limit = context.limits().maxClients();
+        if (client != null) {
+            long own = creations.values().stream()
+                            .filter(each -> client.equals(each.client))
+                            .count()
+                    + (cursors == null ? 0 : cursors.namesOf(client).size());
+            limit = own < CURSORS_PER_NAME ? limit - limit / 4 : 0;
+        }
+        boolean hasRoom = creations.size() + (cursors == null ? 0 : cursors.size()) < limit;
+        if (hasRoom) {
+            // An entry that names the caller may come first.
+            creations.put(name, new Creation(raft.term(), raft.lastIndex() + 2, client));
+        }
+        return hasRoom;
     }
 
     private void answer(Requester to, Verdict verdict, byte[] rest) {

@@ -1,15 +1,27 @@
 package io.balsa.internal.runtime;
 
+import io.balsa.internal.feed.CursorLagLog;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.metrics.Metric;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** The gauges of sessions, timers and cursors, for one replica or for all of a host. Filled on the loop's thread, and then only read. */
 public final class StateGauges {
+    /** The status value with the cursors that have used half of what they may hold, each as {@code name=percent}, and on a host {@code =group}. */
+    public static final String LAGGING_CURSORS = "lagging_cursors";
+
+    /** A status has to fit into a frame. */
+    private static final int NAMED_CURSORS = 8;
+
+    private record Lag(String cursor, int percent, String group) {}
+
     private final Map<String, Long> oldestUnreadMs = new TreeMap<>();
+    private final List<Lag> lags = new ArrayList<>();
     private final CodeGauges code = new CodeGauges();
     private long sessions;
     private long timers;
@@ -21,9 +33,14 @@ public final class StateGauges {
     private long damagedEventFiles;
     private long missingEventsIndex;
 
-    /** Of cursors with the same name, the one that is furthest behind counts. */
     public void add(LoopView loop) {
+        add(loop, "");
+    }
+
+    /** Of cursors with the same name, the one that is furthest behind counts. */
+    public void add(LoopView loop, String group) {
         Service service = loop.service();
+        service.feed().lagPercents().forEach((cursor, percent) -> lags.add(new Lag(cursor, percent, group)));
         sessions += service.sessions();
         timers += service.pendingTimers();
         damagedEventFiles += loop.feed().damagedEventFiles();
@@ -44,6 +61,15 @@ public final class StateGauges {
 
     /** Adds what a status says about events and cursors. */
     public void putInto(Map<String, ? super String> values) {
+        String lagging = lags.stream()
+                .filter(lag -> lag.percent >= CursorLagLog.WARNING_PERCENT)
+                .sorted(Comparator.comparingInt(Lag::percent).reversed())
+                .limit(NAMED_CURSORS)
+                .map(lag -> lag.cursor + "=" + lag.percent + (lag.group.isEmpty() ? "" : "=" + lag.group))
+                .collect(Collectors.joining(","));
+        if (!lagging.isEmpty()) {
+            values.put(LAGGING_CURSORS, lagging);
+        }
         values.put("events_damaged", Long.toString(damagedEventFiles));
         values.put("missing_events_index", Long.toString(missingEventsIndex));
     }
@@ -82,9 +108,15 @@ public final class StateGauges {
                 Metric.Kind.GAUGE,
                 "balsa.cursor.lag",
                 "seconds",
-                "Age of the oldest command that the cursor has not passed.",
+                "Age of the oldest command or event that the cursor has not passed.",
                 Map.of("cursor", cursor),
                 Math.max(0, nowMs - timeMs) / 1e3)));
+        Map<String, Integer> percents = new TreeMap<>();
+        lags.forEach(lag -> percents.merge(lag.cursor, lag.percent, Math::max));
+        String used =
+                "Share of balsa.snapshots.max-cursor-lag that lies behind the cursor. At 1, what it has not read is purged.";
+        percents.forEach((cursor, percent) -> metrics.add(new Metric(
+                Metric.Kind.GAUGE, "balsa.cursor.lag.ratio", "", used, Map.of("cursor", cursor), percent / 100.0)));
         return metrics;
     }
 

@@ -6,6 +6,7 @@ import io.balsa.api.CommandFeed;
 import io.balsa.api.Identity;
 import io.balsa.codec.CursorChange;
 import io.balsa.internal.wire.CursorRequest;
+import io.balsa.internal.wire.CursorRequest.Quiet;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.TimeStamps;
@@ -13,7 +14,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.agrona.collections.LongHashSet;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +26,22 @@ public final class Cursors {
     /** In a snapshot, in the place of a cursor's index, which is never 0: the {@link #clients} follow. */
     private static final long CLIENTS_MARK = 0;
 
+    /** Likewise: the {@link Quiet} of the cursor before follows. */
+    private static final long QUIET_MARK = -1;
+
     private final TreeMap<String, Cursor> byName = new TreeMap<>();
     /** By the name of a cursor: the authenticated name that it belongs to, if any (Rule 40). Its readers come and go under that name. */
     private final TreeMap<String, String> clients = new TreeMap<>();
 
+    /** By the name of a cursor: what its last commit has said, if anything. */
+    private final TreeMap<String, Quiet> quiet = new TreeMap<>();
+
     private final LongHashSet owners = new LongHashSet();
     private final CommandTimes commandTimes = new CommandTimes();
+
+    /** Of the last command or event since the start or the restore; 0 for none. Not replicated. */
+    long outputIndex;
+
     private long lowest = Long.MAX_VALUE;
     private String lowestName = "";
     private boolean hasOwners;
@@ -70,8 +84,19 @@ public final class Cursors {
                 || clients.getOrDefault(name, caller.name()).equals(caller.name());
     }
 
-    void onCommands(EntryFrame entry) {
-        commandTimes.onCommands(entry.lastIndex(), TimeStamps.millis(entry.clusterTimeMs()), lowest);
+    /** The names of the cursors that belong to that authenticated name, in a new set. */
+    public Set<String> namesOf(String client) {
+        Set<String> names = new TreeSet<>(clients.keySet());
+        names.removeIf(name -> !client.equals(clients.get(name)));
+        return names;
+    }
+
+    /** There are commands or events up to that index. */
+    void onOutput(long index, long timeMs) {
+        if (index > outputIndex) {
+            outputIndex = index;
+            commandTimes.onCommands(index, timeMs, lowest);
+        }
     }
 
     Map<String, Long> oldestUnreadMs() {
@@ -133,6 +158,7 @@ public final class Cursors {
         Cursor after = byName.get(request.name());
         if (after == null) {
             clients.remove(request.name());
+            quiet.remove(request.name());
         } else if (caller != null && verdict == Verdict.DONE) {
             // Also at a move, so that a reader which runs through an upgrade or a switch to TLS gets its cursor.
             clients.putIfAbsent(request.name(), caller.name());
@@ -143,6 +169,9 @@ public final class Cursors {
             result.putLong(after.ownerSince())
                     .putLong(followsEntry ? entry.term() : 0)
                     .putLong(followsEntry ? TimeStamps.millis(entry.clusterTimeMs()) : 0);
+            if (quiet.get(request.name()) instanceof Quiet since) {
+                result.putBytes(since.toBytes());
+            }
         }
         summarize();
         return request.change();
@@ -154,6 +183,9 @@ public final class Cursors {
             case MOVE -> {
                 if (before == null) {
                     return Verdict.MISSING;
+                }
+                if (request.index() >= before.index()) {
+                    quiet.compute(request.name(), (_, _) -> request.quiet());
                 }
                 long term = request.claim() == null ? before.usedInTerm() : entry.term();
                 byName.put(
@@ -175,8 +207,21 @@ public final class Cursors {
         long index = request.index() == CommandFeed.END ? entry.index() + 1 : request.index();
         if (index == CursorRequest.KEEP) {
             index = before == null ? 1 : before.index();
+        } else if (before != null && resumesInQuiet(request, before)) {
+            index = before.index();
+        } else {
+            quiet.remove(request.name());
         }
         return new Cursor(index, request.reader(), hasOwners ? entry.index() : 0, entry.term());
+    }
+
+    /** Then the cursor stays. Only the reader can tell whether that holds for its topics, and otherwise opens it again without a checkpoint. */
+    private boolean resumesInQuiet(CursorRequest request, Cursor before) {
+        return request.claim() != null
+                && request.claim().checkpoint() != null
+                && quiet.get(request.name()) instanceof Quiet since
+                && since.index() <= request.index()
+                && request.index() <= before.index();
     }
 
     private void summarize() {
@@ -194,13 +239,13 @@ public final class Cursors {
     }
 
     /** Each cursor's index, the length of its name, and the name. */
-    public byte[] toBytes() {
-        return toBytes(false);
+    public byte[] toBytes(Predicate<String> isListed) {
+        return toBytes(isListed, false);
     }
 
-    /** As {@link #toBytes()}. If {@link #hasOwners}, the cursor's other numbers follow each name. Any {@link #clients} come last. */
+    /** As {@link #toBytes(Predicate)}. If {@link #hasOwners}, the cursor's other numbers follow each name. Any {@link #clients} come last. */
     byte[] toSnapshot() {
-        byte[] cursors = toBytes(hasOwners);
+        byte[] cursors = toBytes(_ -> true, hasOwners);
         if (clients.isEmpty()) {
             return cursors;
         }
@@ -222,18 +267,24 @@ public final class Cursors {
         return new String(bytes, UTF_8);
     }
 
-    private byte[] toBytes(boolean withOwners) {
+    private byte[] toBytes(Predicate<String> isListed, boolean withOwners) {
         int length = byName.keySet().stream()
-                .mapToInt(name -> (withOwners ? 4 : 1) * Long.BYTES + 1 + name.length())
+                .mapToInt(name -> 5 * Long.BYTES + 1 + name.length() + Quiet.LENGTH)
                 .sum();
         ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         byName.forEach((name, cursor) -> {
+            if (!isListed.test(name)) {
+                return;
+            }
             putName(bytes.putLong(cursor.index()), name);
             if (withOwners) {
                 bytes.putLong(cursor.owner()).putLong(cursor.ownerSince()).putLong(cursor.usedInTerm());
             }
+            if (withOwners && quiet.get(name) instanceof Quiet since) {
+                bytes.putLong(QUIET_MARK).put(since.toBytes());
+            }
         });
-        return bytes.array();
+        return Arrays.copyOf(bytes.array(), bytes.position());
     }
 
     /** Reads all that remains. @throws java.nio.BufferUnderflowException when these bytes are no cursors */
@@ -244,6 +295,10 @@ public final class Cursors {
             long index = from.getLong();
             if (index == CLIENTS_MARK) {
                 break;
+            }
+            if (index == QUIET_MARK && !cursors.byName.isEmpty()) {
+                cursors.quiet.put(cursors.byName.lastKey(), Quiet.read(from));
+                continue;
             }
             String name = readName(from);
             Cursor cursor = hasOwners

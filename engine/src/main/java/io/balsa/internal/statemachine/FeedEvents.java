@@ -36,6 +36,9 @@ public final class FeedEvents {
     /** 0 until {@link #onRestored}, unless a snapshot said it. */
     private long quietFrom;
 
+    /** Of the last event since the start or the restore; 0 for none. */
+    private long lastTimeMs;
+
     private long countedIndex;
     private int number;
     private boolean isRequested;
@@ -57,6 +60,14 @@ public final class FeedEvents {
     /** No event has occurred at this index or after it, up to the index of this state, apart from those that {@link #recordTo} passes on. */
     public long quietFrom() {
         return quietFrom;
+    }
+
+    long lastIndex() {
+        return lastTimeMs == 0 ? 0 : quietFrom - 1;
+    }
+
+    long lastTimeMs() {
+        return lastTimeMs;
     }
 
     /** Whether an entry has said that a reader wants events with its commands. Members of 0.9.0 keep them only from then on. */
@@ -110,19 +121,23 @@ public final class FeedEvents {
     }
 
     private void add(long index, Kind kind, long subject, long timeMs, byte[] owner) {
-        quietFrom = index + 1;
-        count(index);
+        onEvent(index, timeMs);
         if (sink != null) {
             sink.add(event().at(index, number, timeMs).input(kind, subject, owner));
         }
     }
 
     void onPublished(String topic, DirectBuffer content, long index, long timeMs) {
-        quietFrom = index + 1;
-        count(index);
+        onEvent(index, timeMs);
         if (sink != null) {
             sink.add(event().at(index, number, timeMs).published(bytesOf(topic), content));
         }
+    }
+
+    private void onEvent(long index, long timeMs) {
+        quietFrom = index + 1;
+        lastTimeMs = timeMs;
+        count(index);
     }
 
     /** Gives the next event of that index its number. */

@@ -9,6 +9,7 @@ import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.FeedModes;
 import io.balsa.spi.EntryFrame;
 import io.balsa.spi.SnapshotStore;
+import io.balsa.spi.TimeStamps;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.BufferUnderflowException;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -61,6 +63,7 @@ public final class FeedState {
     private long holdableFrom = 1;
     private long holdableBytes;
     private long openStretchBytes;
+    private long maxHoldableBytes = Long.MAX_VALUE;
 
     /** @param payload of the entry that defined the id */
     private record Definition(long index, int id, DirectBuffer payload) {}
@@ -200,6 +203,8 @@ public final class FeedState {
 
     /** So many bytes of log were applied since the last call, up to that index. Cursors may hold {@code maxBytes}. */
     public void onApplied(long index, long bytes, long maxBytes) {
+        maxHoldableBytes = maxBytes;
+        onOutput(events.lastIndex(), events.lastTimeMs());
         holdableBytes += bytes;
         openStretchBytes += bytes;
         if (openStretchBytes > maxBytes / STRETCHES) {
@@ -215,12 +220,47 @@ public final class FeedState {
 
     /** The commands of an entry are being applied. */
     public void onCommands(EntryFrame entry) {
+        onOutput(events.lastIndex(), events.lastTimeMs());
+        onOutput(entry.lastIndex(), TimeStamps.millis(entry.clusterTimeMs()));
+    }
+
+    private void onOutput(long index, long timeMs) {
         if (cursors != null) {
-            cursors.onCommands(entry);
+            cursors.onOutput(index, timeMs);
         }
     }
 
-    /** For each cursor, the cluster time of the oldest command that it has not passed; {@link Long#MAX_VALUE} if there is none. */
+    /** A reader that has passed this index has a reason to commit its cursor, even if nothing was for it. */
+    public long outputIndex() {
+        return cursors == null ? 0 : cursors.outputIndex;
+    }
+
+    /** For each cursor, how much of what it may hold lies behind it. 100 once it has lost its hold. */
+    public Map<String, Integer> lagPercents() {
+        Map<String, Integer> percents = new TreeMap<>();
+        if (cursors != null) {
+            cursors.indexes().forEach((name, index) -> percents.put(name, lagPercent(index)));
+        }
+        return percents;
+    }
+
+    private int lagPercent(long index) {
+        if (index < holdableFrom && holdableBytes >= maxHoldableBytes) {
+            return 100;
+        }
+        long bytes = openStretchBytes;
+        for (int stretch = stretches.search(index, 0); stretch < stretches.size(); stretch++) {
+            bytes += stretches.second(stretch);
+        }
+        return (int) Math.min(99, 100.0 * bytes / maxHoldableBytes);
+    }
+
+    /** Changes whenever {@link #lagPercents} have grown by about one. */
+    public long measuredIndex() {
+        return stretches.size() == 0 ? 0 : stretches.first(stretches.size() - 1);
+    }
+
+    /** For each cursor, the cluster time of the oldest command or event that it has not passed; {@link Long#MAX_VALUE} if there is none. */
     public Map<String, Long> oldestUnreadMs() {
         return cursors == null ? Map.of() : cursors.oldestUnreadMs();
     }

@@ -8,6 +8,8 @@ import io.balsa.codec.ClusterRequestKind;
 import io.balsa.codec.CursorChange;
 import io.balsa.codec.CursorEntryDecoder;
 import io.balsa.codec.CursorEntryEncoder;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A request about a named cursor, which is also the payload of its log entry. The reply is one byte, the code of a {@link Verdict}. After
  * {@code DONE} follows the cursor's index, or for {@code LIST} each cursor's index, name length (one byte) and name. If an {@code OPEN} has made
  * its reader the owner, three more numbers follow: the index of the entry that did so, and the term and time of the entry before the cursor, or 0.
+ * The cursor's {@link Quiet} comes last, if it has one.
  *
  * @param index for {@code OPEN} also {@link #KEEP} or {@link CommandFeed#END}
  * @param claim null unless it opens or moves a cursor, and in the entries that 0.2.0 stored. With one, {@code OPEN} is encoded as {@code TAKE}, and {@code MOVE} as {@code COMMIT}
@@ -40,7 +43,35 @@ public record CursorRequest(
      * @param checkpoint for the leader to compare with its log; null for none
      */
     public record Claim(
-            long reader, long replaces, @Nullable Checkpoint checkpoint) {}
+            long reader,
+            long replaces,
+            @Nullable Checkpoint checkpoint,
+            @Nullable Quiet quiet) {
+        public Claim(long reader, long replaces, @Nullable Checkpoint checkpoint) {
+            this(reader, replaces, checkpoint, null);
+        }
+    }
+
+    /**
+     * Says that a reader has had nothing to read from a position up to the index that it commits. So whoever resumes in between, with the same
+     * selection, needs none of that log.
+     *
+     * @param events of that index, as in a {@link Checkpoint}
+     * @param selection a hash of the reader's mode and topics
+     */
+    public record Quiet(long index, int events, long selection) {
+        public static final int LENGTH = 2 * Long.BYTES + Integer.BYTES;
+
+        /** For a snapshot, and for the end of the reply to an {@code OPEN}. */
+        public byte[] toBytes() {
+            ByteBuffer bytes = ByteBuffer.allocate(LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+            return bytes.putLong(index).putInt(events).putLong(selection).array();
+        }
+
+        public static Quiet read(ByteBuffer from) {
+            return new Quiet(from.getLong(), from.getInt(), from.getLong());
+        }
+    }
 
     /** The code on the wire is the ordinal, so new ones go last. */
     public enum Verdict {
@@ -70,6 +101,19 @@ public record CursorRequest(
         return new CursorRequest(change, name, index);
     }
 
+    /** For members of 0.10.0. */
+    public CursorRequest withoutQuiet() {
+        return claim == null
+                ? this
+                : new CursorRequest(
+                        change, name, index, new Claim(claim.reader(), claim.replaces(), claim.checkpoint()));
+    }
+
+    /** Only of a {@code MOVE}. */
+    public @Nullable Quiet quiet() {
+        return claim == null ? null : claim.quiet();
+    }
+
     /** 0 for none. */
     public long reader() {
         return claim == null ? 0 : claim.reader();
@@ -96,16 +140,16 @@ public record CursorRequest(
         }
         CursorEntryDecoder entry =
                 new CursorEntryDecoder().wrap(payload, offset, LENGTH_WITHOUT_CLAIM, CursorEntryDecoder.SCHEMA_VERSION);
-        if (entry.changeRaw() < CursorChange.OPEN.value() || entry.changeRaw() > CursorChange.REPLAY_RECORD.value()) {
+        if (entry.changeRaw() < CursorChange.OPEN.value() || entry.changeRaw() > CursorChange.COMMIT_QUIET.value()) {
             return null;
         }
         CursorChange change = switch (entry.change()) {
             case TAKE -> CursorChange.OPEN;
-            case COMMIT -> CursorChange.MOVE;
+            case COMMIT, COMMIT_QUIET -> CursorChange.MOVE;
             default -> entry.change();
         };
         boolean hasClaim = change != entry.change();
-        int nameOffset = hasClaim ? CursorEntryDecoder.BLOCK_LENGTH : LENGTH_WITHOUT_CLAIM;
+        int nameOffset = nameOffset(hasClaim, entry.change() == CursorChange.COMMIT_QUIET);
         if (length < nameOffset || entry.index() < CommandFeed.END) {
             return null;
         }
@@ -126,6 +170,13 @@ public record CursorRequest(
         }
     }
 
+    private static int nameOffset(boolean hasClaim, boolean isQuiet) {
+        if (isQuiet) {
+            return CursorEntryEncoder.BLOCK_LENGTH;
+        }
+        return hasClaim ? CursorEntryEncoder.quietIndexEncodingOffset() : LENGTH_WITHOUT_CLAIM;
+    }
+
     private static Claim claimOf(CursorEntryDecoder entry) {
         Checkpoint checkpoint = entry.checkpointIndex() == 0
                 ? null
@@ -134,11 +185,14 @@ public record CursorRequest(
                         entry.checkpointTerm(),
                         entry.checkpointTimeMs(),
                         entry.checkpointHistory());
-        return new Claim(entry.reader(), entry.replaces(), checkpoint);
+        Quiet quiet = entry.change() == CursorChange.COMMIT_QUIET
+                ? new Quiet(entry.quietIndex(), entry.quietEvents(), entry.quietSelection())
+                : null;
+        return new Claim(entry.reader(), entry.replaces(), checkpoint, quiet);
     }
 
     public DirectBuffer encode() {
-        int nameOffset = claim == null ? LENGTH_WITHOUT_CLAIM : CursorEntryEncoder.BLOCK_LENGTH;
+        int nameOffset = nameOffset(claim != null, quiet() != null);
         UnsafeBuffer payload = new UnsafeBuffer(new byte[nameOffset + name.length()]);
         CursorEntryEncoder entry = new CursorEntryEncoder()
                 .wrap(payload, 0)
@@ -156,6 +210,12 @@ public record CursorRequest(
                         .checkpointTimeMs(at.timeMs())
                         .checkpointHistory(at.history());
             }
+        }
+        if (quiet() instanceof Quiet quiet) {
+            entry.change(CursorChange.COMMIT_QUIET)
+                    .quietIndex(quiet.index())
+                    .quietEvents(quiet.events())
+                    .quietSelection(quiet.selection());
         }
         payload.putBytes(nameOffset, name.getBytes(US_ASCII));
         return payload;

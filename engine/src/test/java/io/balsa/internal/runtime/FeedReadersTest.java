@@ -10,9 +10,11 @@ import io.balsa.api.Command;
 import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.Identity;
+import io.balsa.api.Outcome;
 import io.balsa.config.LoopConfig;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.client.CallEvents;
+import io.balsa.internal.client.CallForms;
 import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.client.feed.LogFeed;
@@ -22,9 +24,11 @@ import io.balsa.internal.runtime.PublishingCluster.Reader;
 import io.balsa.internal.runtime.TurnedCluster.Node;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.spi.EventStore.Span;
+import io.balsa.spi.TransportHandler;
 import io.balsa.testing.CertifiedClient;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,8 +77,43 @@ class FeedReadersTest {
         Reader reader = cluster.both(cluster.local().tail(1));
 
         assertThatIllegalStateException().isThrownBy(reader::commands).withMessageContaining("pollTopics");
+        CommandFeed.EventHandler onlyCommands = _ -> {};
+        assertThatIllegalStateException()
+                .isThrownBy(() -> reader.toEnd(() -> reader.feed.pollWithEvents(onlyCommands, Duration.ZERO)))
+                .withMessageContaining("onEvent");
 
         assertThat(reader.topics()).isEqualTo(cluster.published);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theEndLiesBeforeTheNextCallAlsoWhenTheCursorHasAnotherOwner(boolean isRemote) {
+        CertifiedClient client = cluster.secured.client(null);
+        CallForms calls = isRemote ? client.calls : nodes.leader().calls;
+        for (int round = 0; round < 3; round++) {
+            Reader reader = cluster.both(calls.feeds().tail("from-now", CommandFeed.END));
+            var own = isRemote
+                    ? client.call(CallForms.SUBMIT, Adder.add(1))
+                    : nodes.leader().add(1);
+            long index = ((Outcome.Applied) cluster.secured.await(own)).index();
+
+            assertThat(reader.topics()).containsExactly("odd 1 at " + index);
+        }
+    }
+
+    @Test
+    void theEndLiesBeforeTheNextCallAlsoWhenItsRequestIsLost() {
+        CertifiedClient client = cluster.secured.client(null);
+        cluster.secured.add(client, 1);
+        Node leader = nodes.leader();
+        Reader reader = cluster.both(client.calls.feeds().tail(CommandFeed.END));
+        client.turn();
+        Object dropsAll = Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {TransportHandler.class}, (_, _, _) -> null);
+        leader.transport.poll((TransportHandler) dropsAll, 100);
+        long index = ((Outcome.Applied) cluster.secured.add(client, 1)).index();
+
+        assertThat(reader.topics()).containsExactly("odd 1 at " + index);
     }
 
     private Node stuckFollower() {

@@ -13,12 +13,14 @@ import io.balsa.api.CommandFeed.LogChangedException;
 import io.balsa.api.Identity;
 import io.balsa.config.SecurityConfig.Mode;
 import io.balsa.internal.client.feed.FeedCalls;
+import io.balsa.internal.client.feed.LogFeed;
 import io.balsa.internal.runtime.PublishingCluster.Reader;
 import io.balsa.testing.CertifiedClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Rule 43: a reader gets each published event of its topics once and in order. */
@@ -162,8 +164,9 @@ class TopicsTest {
         assertThatThrownBy(cluster.new Reader(bob.tail(1).topics(ODD))::topics).hasMessageContaining("allowsTopic");
         assertThatThrownBy(cluster.new Reader(alice.tail(1).topics(ODD))::everything)
                 .hasMessageContaining("role operate");
-        assertThatThrownBy(cluster.new Reader(alice.tail("c").topics(ODD))::topics)
-                .hasMessageContaining("feed-readers");
+        assertThat(cluster.new Reader(alice.tail("c").topics(ODD)).topics()).hasSize(2);
+        assertThatThrownBy(cluster.both(alice.tail("c"))::topics).hasMessageContaining("allowsTopic");
+        assertThatThrownBy(cluster.new Reader(alice.tail("c"))::commands).hasMessageContaining("feed-readers");
 
         allow((_, _) -> {
             throw new ArithmeticException();
@@ -171,6 +174,37 @@ class TopicsTest {
         cluster.publish(2);
         assertThatThrownBy(fromEnd::topics).isInstanceOf(FeedException.class);
         assertThat(fromEnd.got).hasSize(1);
+    }
+
+    @Test
+    void aClientWithTheRoleReadHasOnlyItsOwnCursorsAndOnlySoMany() {
+        cluster.both(cluster.remote().tail("unowned")).topics();
+        nodes.network.security(Mode.PREFER);
+        allow((_, _) -> true);
+        FeedCalls alice = client("alice", Identity.Role.READ);
+        FeedCalls bob = client("bob", Identity.Role.READ);
+        cluster.both(bob.tail("bobs")).topics();
+
+        // All of them reach the leader before it has applied the first.
+        List<Reader> many = IntStream.range(0, 20)
+                .mapToObj(i -> cluster.both(alice.tail("alice-" + i)))
+                .toList();
+
+        many.subList(0, 16).forEach(Reader::topics);
+        many.subList(16, 20)
+                .forEach(reader -> assertThatThrownBy(reader::topics).hasMessageContaining("16 for a name"));
+        assertThat(cluster.secured.await(bob.cursors(SecuredCluster.TIMEOUT))).containsOnlyKeys("bobs");
+        for (String other : List.of("bobs", "unowned")) {
+            assertThatThrownBy(cluster.both(alice.tail(other))::topics).hasMessageContaining("another name");
+            assertThatThrownBy(() -> cluster.secured.await(alice.delete(other, SecuredCluster.TIMEOUT)))
+                    .hasMessageContaining("another name");
+        }
+        assertThatThrownBy(cluster.both(bob.tail("backup-1"))::topics).hasMessageContaining("feed-readers");
+        cluster.secured.await(alice.delete("alice-0", SecuredCluster.TIMEOUT));
+        many.getLast().topics();
+        assertThatThrownBy(() ->
+                        cluster.secured.await(LogFeed.of(many.getLast().feed).replayRecord()))
+                .hasMessageContaining("feed-readers");
     }
 
     private FeedCalls client(String name, Identity.Role role) {

@@ -12,6 +12,7 @@ import io.balsa.api.Reason;
 import io.balsa.codec.CursorChange;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.internal.wire.CursorRequest;
+import io.balsa.internal.wire.CursorRequest.Quiet;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -78,7 +79,10 @@ public final class FeedCalls {
      * @param at where the cursor is; null if the request did not name the owner that it would replace
      * @param ownerSince index of the entry by which the owner took the cursor; 0 if the cluster does not record owners yet
      */
-    record Opened(@Nullable Checkpoint at, long ownerSince) {}
+    record Opened(
+            @Nullable Checkpoint at,
+            long ownerSince,
+            @Nullable Quiet quiet) {}
 
     public FeedCalls(Caller calls, NanoClock clock, long leaderTimeoutNs) {
         this.calls = calls;
@@ -104,6 +108,12 @@ public final class FeedCalls {
         if (watched != null) {
             watched.onTurn(hasLeader, nowNs);
         }
+    }
+
+    /** As {@link EndSearches#heldFrom}. Loop thread. */
+    public long heldFrom(long nextSerial, long nowNs) {
+        FeedSource watched = source;
+        return watched == null ? Long.MAX_VALUE : watched.ends.heldFrom(nextSerial, watched, nowNs);
     }
 
     public CommandFeed tail(long from) {
@@ -154,23 +164,31 @@ public final class FeedCalls {
 
     /** @return completed with the cursor's index afterwards */
     CompletableFuture<Long> change(CursorRequest request) {
-        return call(request, calls.defaultTimeoutNs(), ByteBuffer::getLong);
+        // A leader of 0.10.0 does not know a commit with a quiet time.
+        return send(request.encode(), calls.defaultTimeoutNs())
+                .thenCompose(
+                        outcome -> request.quiet() != null && outcome.equals(new Outcome.NotAppended(Reason.FAILED))
+                                ? change(request.withoutQuiet())
+                                : CompletableFuture.completedFuture(read(request, outcome, ByteBuffer::getLong)));
     }
 
     CompletableFuture<Opened> open(CursorRequest request) {
-        return call(request, calls.defaultTimeoutNs(), FeedCalls::readOpened);
+        // Later calls wait for the end, and only a poll would repeat the request.
+        long timeoutNs = request.index() == CommandFeed.END ? leaderTimeoutNs : 0;
+        return call(request, Math.max(timeoutNs, calls.defaultTimeoutNs()), FeedCalls::readOpened);
     }
 
     private static Opened readOpened(ByteBuffer reply) {
         long index = reply.getLong();
         if (reply.get(0) == Verdict.OTHER_OWNER.ordinal()) {
-            return new Opened(null, index);
+            return new Opened(null, index, null);
         }
         if (!reply.hasRemaining()) {
-            return new Opened(Checkpoint.of(index), 0);
+            return new Opened(Checkpoint.of(index), 0, null);
         }
         long ownerSince = reply.getLong();
-        return new Opened(new Checkpoint(index, reply.getLong(), reply.getLong(), 0), ownerSince);
+        Checkpoint at = new Checkpoint(index, reply.getLong(), reply.getLong(), 0);
+        return new Opened(at, ownerSince, reply.hasRemaining() ? Quiet.read(reply) : null);
     }
 
     private <T> CompletableFuture<T> call(CursorRequest request, long timeoutNs, Function<ByteBuffer, T> reader) {
@@ -248,7 +266,8 @@ public final class FeedCalls {
                         + " may be from the log that was lost. If it is from the present log, open the cursor once"
                         + " without an index";
             case UNCONFIRMED -> "the leader no longer has the log at that position, from before a recovery or restore";
-            case TOO_MANY -> "there are as many as balsa.limits.max-clients allows; delete one, or raise the limit";
+            case TOO_MANY ->
+                "there are as many as balsa.limits.max-clients allows, or the 16 for a name that is not in balsa.security.feed-readers; delete one, or raise the limit";
             default -> "a member runs a release without " + feature + "; upgrade it first";
         };
         String message = failure(request) + why;
@@ -294,6 +313,10 @@ public final class FeedCalls {
 
     long leaderTimeoutNs() {
         return leaderTimeoutNs;
+    }
+
+    EndSearches.Search beginSearch() {
+        return source().ends.begin(nowNs());
     }
 
     long newReader() {

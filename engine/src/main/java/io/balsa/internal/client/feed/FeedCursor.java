@@ -1,5 +1,6 @@
 package io.balsa.internal.client.feed;
 
+import io.balsa.api.CommandFeed;
 import io.balsa.api.CommandFeed.Checkpoint;
 import io.balsa.api.CommandFeed.FeedException;
 import io.balsa.api.CommandFeed.LogChangedException;
@@ -7,6 +8,7 @@ import io.balsa.codec.CursorChange;
 import io.balsa.internal.client.feed.FeedCalls.Opened;
 import io.balsa.internal.wire.CursorRequest;
 import io.balsa.internal.wire.CursorRequest.Claim;
+import io.balsa.internal.wire.CursorRequest.Quiet;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +21,9 @@ final class FeedCursor {
 
     final String name;
     final long owner;
+    final long from;
 
     private final FeedCalls calls;
-    private final long from;
     private final @Nullable Checkpoint toCheck;
     private final AtomicLong committed = new AtomicLong();
 
@@ -35,6 +37,7 @@ final class FeedCursor {
     private boolean isOpen;
     private boolean isUnconfirmed;
     private long ownerSince;
+    private @Nullable Quiet quietAhead;
 
     private volatile boolean isOfOtherLog;
     private volatile boolean isClosed;
@@ -56,8 +59,15 @@ final class FeedCursor {
 
     /** @param wake runs when the answer has arrived */
     void beginOpening(Runnable wake) {
+        EndSearches.Search search = from == CommandFeed.END ? calls.beginSearch() : null;
         opening = take(0);
-        var unused = opening.whenComplete((opened, failure) -> wake.run());
+        var unused = opening.whenComplete((opened, failure) -> {
+            if (search != null) {
+                search.isOver = true;
+                calls.wakeLoop();
+            }
+            wake.run();
+        });
     }
 
     /** A request names the owner that it replaces, which it learns from a refusal. So a delayed one cannot take the cursor from a later reader. */
@@ -96,6 +106,8 @@ final class FeedCursor {
         if (at != null) {
             isOpen = true;
             ownerSince = attempt.resultNow().ownerSince();
+            quietAhead =
+                    toCheck != null && at.index() > from ? attempt.resultNow().quiet() : null;
             committed.accumulateAndGet(at.index(), Math::max);
         }
         return at;
@@ -145,6 +157,12 @@ final class FeedCursor {
         return isUnconfirmed || isOfOtherLog;
     }
 
+    /** Why the open cursor has stayed ahead of the checkpoint that it was opened with; null if it has not. */
+    @Nullable
+    Quiet quietAhead() {
+        return quietAhead;
+    }
+
     /** As {@link FeedFetch#ownerSince}. */
     long ownerSince() {
         return ownerSince;
@@ -162,7 +180,7 @@ final class FeedCursor {
     }
 
     /** @param reached the reader's position, which shows the leader in which log it has read */
-    CompletableFuture<Void> commit(long index, Checkpoint reached) {
+    CompletableFuture<Void> commit(long index, Checkpoint reached, @Nullable Quiet quiet) {
         if (isOfOtherLog) {
             return CompletableFuture.failedFuture(new LogChangedException(FeedCalls.otherLog(reached.index())));
         }
@@ -172,7 +190,7 @@ final class FeedCursor {
         }
         mayTakeOver.complete(null);
         return opening.thenCompose(opened -> {
-                    Claim claim = new Claim(opened.ownerSince() == 0 ? 0 : owner, 0, comparable(reached));
+                    Claim claim = new Claim(opened.ownerSince() == 0 ? 0 : owner, 0, comparable(reached), quiet);
                     return calls.change(new CursorRequest(CursorChange.MOVE, name, index, claim));
                 })
                 .whenComplete((stored, failure) -> {

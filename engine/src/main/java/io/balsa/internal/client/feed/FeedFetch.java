@@ -14,6 +14,7 @@ import io.balsa.spi.Plausible;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request of a feed reader, and the page that answers it. The reader's thread fills in the request and hands the object to the loop, which
@@ -78,6 +79,9 @@ public final class FeedFetch {
     /** Of that entry; 0 if it is not known. */
     public long timeMs;
 
+    /** Of the last command or event that the member knows of, whether the reader gets it or not; 0 for none. */
+    public long outputIndex;
+
     public long history;
     public long snapshotIndex;
     public long snapshotId;
@@ -96,6 +100,9 @@ public final class FeedFetch {
 
     volatile boolean isOwed;
 
+    /** Null unless the request is for the end of the log. */
+    EndSearches.@Nullable Search search;
+
     private final Runnable onDone;
     private volatile boolean isDone;
     private volatile boolean isCancelled;
@@ -113,6 +120,7 @@ public final class FeedFetch {
         term = 0;
         timeMs = 0;
         history = 0;
+        outputIndex = 0;
         snapshotIndex = 0;
         snapshotId = 0;
         isDisputed = false;
@@ -183,6 +191,7 @@ public final class FeedFetch {
         term = other.term;
         timeMs = other.timeMs;
         history = other.history;
+        outputIndex = other.outputIndex;
         snapshotIndex = other.snapshotIndex;
         snapshotId = other.snapshotId;
         isDisputed = other.isDisputed;
@@ -238,6 +247,7 @@ public final class FeedFetch {
 
     /** Hands the answer to the reader. The loop must not touch this object afterwards. */
     public void complete() {
+        endSearch();
         isDone = true;
         onDone.run();
     }
@@ -248,7 +258,14 @@ public final class FeedFetch {
 
     /** The reader has left this object to the loop, and waits for no answer. */
     void cancel() {
+        endSearch();
         isCancelled = true;
+    }
+
+    private void endSearch() {
+        if (search instanceof EndSearches.Search ended) {
+            ended.isOver = true;
+        }
     }
 
     public boolean isCancelled() {
@@ -320,6 +337,7 @@ public final class FeedFetch {
                 .isDisputed(isDisputed ? BooleanType.TRUE : BooleanType.FALSE)
                 .fromEvents(fromEvents)
                 .nextEvents(nextEvents)
+                .outputIndex(outputIndex)
                 .putBytes(page, offset, count);
     }
 
@@ -336,6 +354,7 @@ public final class FeedFetch {
             term = part.term();
             timeMs = Math.max(0, part.timeMs());
             history = part.historyId();
+            outputIndex = Math.max(0, part.outputIndex());
             snapshotIndex = part.snapshotIndex();
             snapshotId = part.snapshotId();
             isDisputed = part.isDisputedRaw() == BooleanType.TRUE.value();

@@ -8,6 +8,7 @@ import io.balsa.codec.FeedMode;
 import io.balsa.codec.FeedStatus;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.wire.CursorRequest;
+import io.balsa.internal.wire.CursorRequest.Quiet;
 import io.balsa.internal.wire.CursorRequest.Verdict;
 import io.balsa.internal.wire.FeedModes;
 import io.balsa.internal.wire.Topics;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,8 @@ final class FeedReader implements CommandFeed, LogFeed {
     private final FeedPosition handled = new FeedPosition();
     /** The position once {@link #commands} has no more. The next page is fetched from there. */
     private final FeedPosition pageEnd = new FeedPosition();
+    /** From here to the position, nothing was delivered in the present mode. */
+    private final FeedPosition quietFrom = new FeedPosition();
     /** The position after the last command, seek or restore. */
     private long progress;
 
@@ -97,6 +101,7 @@ final class FeedReader implements CommandFeed, LogFeed {
     private void beginAt(Checkpoint at) {
         position.set(at.index(), at.term(), at.timeMs(), at.events());
         pageEnd.set(position);
+        quietFrom.set(position);
         history = at.history();
     }
 
@@ -168,6 +173,9 @@ final class FeedReader implements CommandFeed, LogFeed {
         } else if (mode != wanted) {
             abandonFetch();
         }
+        if (mode != wanted) {
+            quietFrom.set(position);
+        }
         mode = wanted;
         long timeoutNs = FeedCalls.nanos(timeout);
         if (timeoutNs > 0) {
@@ -194,6 +202,11 @@ final class FeedReader implements CommandFeed, LogFeed {
         }
         if (pageEnd.index > position.index) {
             position.set(pageEnd);
+            if (quietFrom.index == END) {
+                quietFrom.set(position);
+            }
+            // What was only for other readers must not count against this one's cursor.
+            progress = progress == END ? END : Math.max(progress, Math.min(position.index, delivering.outputIndex + 1));
         }
         return count;
     }
@@ -214,6 +227,7 @@ final class FeedReader implements CommandFeed, LogFeed {
                 }
                 isOnCommand = false;
                 position.set(handled);
+                quietFrom.set(handled);
                 progress = position.index;
                 count++;
             }
@@ -233,6 +247,7 @@ final class FeedReader implements CommandFeed, LogFeed {
         commands.deliverEvent(handler, topics);
         isOnCommand = false;
         position.set(handled);
+        quietFrom.set(handled);
         progress = position.index + 1;
         return true;
     }
@@ -248,6 +263,7 @@ final class FeedReader implements CommandFeed, LogFeed {
             handler.onEntry(entry);
             isOnCommand = false;
             position.set(handled);
+            quietFrom.set(handled);
             progress = isProgress ? position.index : progress;
             count++;
         }
@@ -320,11 +336,11 @@ final class FeedReader implements CommandFeed, LogFeed {
             throw FeedCalls.refusal(
                     new CursorRequest(CursorChange.OPEN, named.name, position.index), Verdict.AMBIGUOUS);
         }
-        reopen(named);
+        reopen(named, position.index);
     }
 
-    private void reopen(FeedCursor named) {
-        FeedCursor next = new FeedCursor(calls, named.name, position.index, null);
+    private void reopen(FeedCursor named, long index) {
+        FeedCursor next = new FeedCursor(calls, named.name, index, null);
         cursor = next;
         next.beginOpening(wake);
     }
@@ -366,6 +382,7 @@ final class FeedReader implements CommandFeed, LogFeed {
         request.wantedSnapshotId = snapshotId;
         request.clear();
         request.isOwed = false;
+        request.search = isForCommands && from == END ? calls.beginSearch() : null;
         isFetching = true;
         wait.begin(calls.nowNs());
         calls.add(request);
@@ -384,8 +401,28 @@ final class FeedReader implements CommandFeed, LogFeed {
         // A seek or a restore may have come first.
         if (at != null && position.index == END && progress == 0) {
             beginAt(at);
+        } else if (at != null && named.quietAhead() instanceof Quiet quiet) {
+            skipQuiet(named, quiet, at.index());
         }
         return true;
+    }
+
+    /** The cursor has stayed ahead of the checkpoint, because its last reader had nothing to read in between. If this one may, it sets it back. */
+    private void skipQuiet(FeedCursor named, Quiet quiet, long cursorIndex) {
+        boolean isAfterLast = position.index > quiet.index()
+                || (position.index == quiet.index() && position.events >= quiet.events());
+        if (!isAfterLast || quiet.selection() != selection()) {
+            reopen(named, named.from);
+        } else if (position.index < cursorIndex) {
+            position.set(cursorIndex, 0, 0);
+            pageEnd.set(position);
+        }
+    }
+
+    private long selection() {
+        CRC32C hash = new CRC32C();
+        hash.update(topics.encoded());
+        return (long) mode.value() << Integer.SIZE | hash.getValue();
     }
 
     /** Waits a while for the loop. @return false if the wait is over */
@@ -507,11 +544,12 @@ final class FeedReader implements CommandFeed, LogFeed {
     private void moveTo(long index, long term) {
         position.set(index, term, 0);
         pageEnd.set(position);
+        quietFrom.set(position);
         progress = index;
         history = 0;
         FeedCursor named = cursor;
         if (named != null && named.needsPosition()) {
-            reopen(named);
+            reopen(named, position.index);
         }
     }
 
@@ -546,7 +584,9 @@ final class FeedReader implements CommandFeed, LogFeed {
             throw new IllegalArgumentException(
                     "cannot commit index " + index + ": the feed's position is " + position());
         }
-        return named.commit(index, checkpoint());
+        boolean isQuiet = quietFrom.index != END && quietFrom.index < index && !(isInHandler && isOnCommand);
+        return named.commit(
+                index, checkpoint(), isQuiet ? new Quiet(quietFrom.index, quietFrom.events, selection()) : null);
     }
 
     @Override

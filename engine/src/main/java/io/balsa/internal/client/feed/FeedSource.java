@@ -10,6 +10,8 @@ public final class FeedSource {
     /** A shorter silence of the loop may be a pause of the JVM. */
     private static final long SHORTEST_STALL_NS = 2_000_000_000L;
 
+    final EndSearches ends = new EndSearches();
+
     private final AtomicLong turns = new AtomicLong();
 
     private volatile boolean isLeaderless;
@@ -18,12 +20,22 @@ public final class FeedSource {
     private volatile boolean isDeleted;
 
     /** Loop thread. */
+    private boolean hasChanged;
+
+    /** Loop thread. */
     void onTurn(boolean hasLeader, long nowNs) {
         turns.setRelease(turns.getPlain() + 1);
         if (hasLeader == isLeaderless) {
             leaderlessSinceNs = nowNs;
             isLeaderless = !hasLeader;
+            hasChanged = true;
         }
+        ends.removeEnded(this, nowNs);
+    }
+
+    /** For how long there has been a leader without a break, since that time. */
+    long withLeaderNs(long sinceNs, long nowNs) {
+        return isLeaderless ? 0 : Math.min(nowNs - sinceNs, hasChanged ? nowNs - leaderlessSinceNs : Long.MAX_VALUE);
     }
 
     /** A host has reported that the group is deleted. */

@@ -144,9 +144,12 @@ public final class Sender {
         }
         Request next = null;
         long earliest = Long.MAX_VALUE;
+        long heldFrom = calls.forms().feeds().heldFrom(calls.takeSerials(0), nowNs);
         for (Lane lane : lanes) {
             Request request = lane.peek(nowNs);
-            long serial = request == null ? Long.MAX_VALUE : lane.placeOf(request);
+            long serial = request == null || (request.serial >= heldFrom && lane != control)
+                    ? Long.MAX_VALUE
+                    : lane.placeOf(request);
             if (serial < earliest) {
                 next = request;
                 earliest = serial;

@@ -142,7 +142,7 @@ public record HostSummary(
         void addGauges(Replica replica) {
             LoopView loop = replica.loop();
             if (loop != null && !replica.hasEnded()) {
-                gauges.add(loop);
+                gauges.add(loop, replica.isCatalogue() ? "" : replica.spec.name());
                 if (!replica.isCatalogue()) {
                     gauges.code().add(loop);
                 }

@@ -1,5 +1,6 @@
 package io.balsa.internal.host.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.CommandFeed;
@@ -8,7 +9,9 @@ import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.host.server.TurnedHosts.Host;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +70,9 @@ class HostFeedReadersTest {
         }
 
         assertThat(read).isEqualTo(indexes);
-        assertThat(follower.shard.find(group).loop().appliedIndex()).isLessThan(indexes.getLast());
+        assertThat(requireNonNull(requireNonNull(follower.shard.find(group)).loop())
+                        .appliedIndex())
+                .isLessThan(indexes.getLast());
     }
 
     @Test
@@ -83,5 +88,29 @@ class HostFeedReadersTest {
         }
 
         hosts.untilAsleep();
+    }
+
+    @Test
+    void theEndLiesBeforeTheNextCall() {
+        for (int round = 0; round < 3; round++) {
+            CommandFeed feed = feedsOf(follower).tail("from-now", CommandFeed.END);
+            long index = add(follower, 1);
+            readUpTo(feed, index);
+
+            assertThat(read).endsWith(index);
+        }
+    }
+
+    @Test
+    void aLaggingCursorIsNamedWithItsGroup() {
+        readUpTo(feedsOf(leader).tail("mailer"), add(leader, 1));
+        for (int i = 0; i < 40; i++) {
+            add(leader, 32_000);
+        }
+        Map<String, String> status = new HashMap<>();
+
+        leader.summary().gauges().putInto(status);
+
+        assertThat(status).containsEntry("lagging_cursors", "mailer=100=g1");
     }
 }

@@ -23,6 +23,7 @@ final class StuckReaders {
                 .with(Parameter.SESSIONS, 1)
                 .with(Parameter.SNAPSHOT_LOG_BYTES, 1 << 26)
                 .with(Parameter.TOPICS, 2 + chance.below(3))
+                .with(Parameter.IDENTITIES, 2 * chance.below(2))
                 .with(Parameter.FEED, 1)
                 .with(Parameter.FEED_EVENTS, 1);
         return new Plan(

@@ -159,8 +159,9 @@ final class ServedReaders {
         }
         exporters.forEach(exporter -> compare(exporter, reference));
         long opened = hoarded.stream().filter(ServedReaders::hasCursor).count();
+        // The limit of all such names together may be lower.
         require(
-                hoarded.isEmpty() || opened == MOST_CURSORS,
+                hoarded.isEmpty() || (opened > 0 && opened <= MOST_CURSORS),
                 "a name that is no listed reader has " + opened + " cursors");
         inNodes.forEach(reader -> reader.open.feed().close());
         exporters.getLast().open.feed().close();

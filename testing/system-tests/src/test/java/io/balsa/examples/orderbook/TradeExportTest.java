@@ -61,7 +61,6 @@ class TradeExportTest {
     private static final String SETTINGS = """
         balsa.journal { segment-size = 1MiB, max-record-length = 256KiB }
         balsa.limits.max-command-length = 64KiB
-        balsa.security.feed-readers = [export]
         """;
 
     private final Path directory;

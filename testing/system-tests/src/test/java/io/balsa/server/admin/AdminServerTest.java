@@ -104,6 +104,7 @@ class AdminServerTest {
         exported.add("balsa_log_held_entries");
         // Only while a cursor exists; EmbeddedAdminTest has one.
         exported.add("balsa_cursor_lag_seconds");
+        exported.add("balsa_cursor_lag_ratio");
         exported.removeIf(name -> name.endsWith("_seconds_max"));
         assertThat(documented).isEqualTo(exported);
     }
@@ -117,6 +118,7 @@ class AdminServerTest {
         exported.add("balsa_member_round_trip_seconds");
         // Only while a cursor exists; EmbeddedAdminTest has one.
         exported.add("balsa_cursor_lag_seconds");
+        exported.add("balsa_cursor_lag_ratio");
         String dashboard = String.join(
                 "\n",
                 new JsonMapper()

@@ -181,7 +181,7 @@ class AuditTest {
                         .join())
                 .isEqualTo(new ClusterOutcome.Refused(ClusterRefusal.OPERATE_ROLE_NEEDED));
         assertThatThrownBy(() -> readFirst(unlisted)).hasMessageContaining("feed-readers");
-        assertThatThrownBy(() -> unlisted.deleteCursor("audit", TIMEOUT).join()).hasMessageContaining("feed-readers");
+        assertThatThrownBy(() -> unlisted.deleteCursor("audit", TIMEOUT).join()).hasMessageContaining("another name");
     }
 
     @Test

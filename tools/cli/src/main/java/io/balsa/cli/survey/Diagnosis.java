@@ -259,6 +259,7 @@ final class Diagnosis {
                                 StorageReport.slowDisk(own),
                                 StorageReport.missingEvents(own),
                                 holdingCursor(own),
+                                StorageReport.laggingCursors(own),
                                 StorageReport.heldLog(member.id(), answers.values().stream()),
                                 ClockNotes.of(own),
                                 ReleaseReport.problemOf(own),

@@ -1,8 +1,11 @@
 package io.balsa.cli.survey;
 
+import io.balsa.internal.feed.CursorLagLog;
 import io.balsa.internal.host.server.HostStorage;
+import io.balsa.internal.runtime.StateGauges;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -38,9 +41,20 @@ public record StorageReport(
                         slowDisk(own),
                         missingEvents(own),
                         cursor + group,
+                        laggingCursors(own),
                         of(own).note())
                 .filter(problem -> !problem.isEmpty())
                 .toList();
+    }
+
+    /** Empty unless a cursor is about to lose the log that it holds, or has. */
+    static String laggingCursors(NodeInfo own) {
+        return Stream.of(own.text(StateGauges.LAGGING_CURSORS).split(","))
+                .map(cursor -> cursor.split("=", 3))
+                .filter(parts -> parts.length > 1 && parts[1].matches("\\d{1,3}"))
+                .map(parts ->
+                        CursorLagLog.describe(parts[0], Integer.parseInt(parts[1]), parts.length > 2 ? parts[2] : ""))
+                .collect(Collectors.joining("; "));
     }
 
     /** Empty unless one of these members keeps its log for that one. */

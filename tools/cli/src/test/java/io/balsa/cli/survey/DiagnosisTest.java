@@ -82,6 +82,23 @@ class DiagnosisTest {
     }
 
     @Test
+    void aLaggingCursorIsNamedForNodesAndHosts() {
+        Map<String, String> fields = new HashMap<>(leader(100).fields());
+        fields.put("lagging_cursors", "mailer=100,app:orders/1=62");
+        Map<Integer, NodeInfo> answers = Map.of(1, new NodeInfo(fields), 2, follower(100));
+
+        ClusterReport report = diagnosis(answers, answers).report();
+
+        assertThat(report.isWell()).isFalse();
+        assertThat(report.members().getFirst().note())
+                .contains("the cursor mailer is more than", "the cursor app:orders/1 has used 62 %");
+        assertThat(StorageReport.problemsOfHost(Map.of("lagging_cursors", "mailer=50=shop")))
+                .singleElement()
+                .asString()
+                .endsWith("balsa cursor delete mailer --config FILE --group shop");
+    }
+
+    @Test
     void aMemberThatAppliesWhatWasJustCommittedIsWell() {
         Map<Integer, NodeInfo> before = answers(100, 80);
         assertThat(diagnosis(before, before).hasLag())
