@@ -169,6 +169,11 @@ public final class HeldFeed {
         }
     }
 
+    /** 0 for an entry that holds no command. */
+    static int commandLength(EntryFrame entry) {
+        return entry.isCommand() || entry.isOnce() ? entry.length() : 0;
+    }
+
     /** Finds out how far back a restore from one snapshot can serve the feed. */
     static final class Extent implements Sink {
         private final long snapshotIndex;
@@ -202,7 +207,7 @@ public final class HeldFeed {
                 baseStamp = entry.clusterTimeMs();
             }
             nextIndex = entry.lastIndex() + 1;
-            longestCommand = Math.max(longestCommand, RestorePoint.commandLength(entry));
+            longestCommand = Math.max(longestCommand, commandLength(entry));
         }
 
         /** A journal knows the term before its first entry. If that entry may open a term which the state has not recorded, it is given up. */

@@ -7,7 +7,13 @@ import java.io.IOException;
 import java.util.List;
 
 /** A snapshot of a backup file, as a source whose log is empty. */
-record OneSnapshot(String name, SnapshotHead head, RestorePoint.Opener opener) implements LogSource {
+public record OneSnapshot(String name, SnapshotHead head, Opener opener) implements LogSource {
+    /** Is called any number of times. */
+    @FunctionalInterface
+    public interface Opener {
+        SnapshotStore.Content open() throws IOException;
+    }
+
     @Override
     public List<SnapshotHead> snapshots() {
         return List.of(head);

@@ -7,7 +7,6 @@ import io.balsa.internal.membership.NameSource;
 import io.balsa.internal.statemachine.OfflineApplier;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.wire.UnknownEntryException;
-import io.balsa.spi.EntryFrame;
 import io.balsa.spi.LogEnd;
 import io.balsa.spi.LogSource;
 import io.balsa.spi.SnapshotHead;
@@ -48,12 +47,6 @@ public final class RestorePoint {
     private final long term;
     private final long stamp;
     private final byte[] configuration;
-
-    /** Opens the snapshot of a backup file, any number of times. */
-    @FunctionalInterface
-    public interface Opener {
-        SnapshotStore.Content open() throws IOException;
-    }
 
     /**
      * Both limits are inclusive, and {@link Long#MAX_VALUE} for none. At most one is set.
@@ -108,7 +101,7 @@ public final class RestorePoint {
     }
 
     /** The only point of a backup file. @param name for messages */
-    public static RestorePoint of(String name, SnapshotHead head, Opener snapshot) throws IOException {
+    public static RestorePoint of(String name, SnapshotHead head, OneSnapshot.Opener snapshot) throws IOException {
         CommittedLog log = new CommittedLog(new OneSnapshot(name, head, snapshot), 0);
         return new RestorePoint(log, head, restored(log.source, head, new NoState()), head.index());
     }
@@ -207,7 +200,7 @@ public final class RestorePoint {
         int[] longest = {0};
         try {
             log.read(run.index(), toIndex, entry -> {
-                longest[0] = Math.max(longest[0], commandLength(entry));
+                longest[0] = Math.max(longest[0], HeldFeed.commandLength(entry));
                 run.apply(entry, toIndex);
                 return true;
             });
@@ -216,10 +209,6 @@ public final class RestorePoint {
                     log.source.name() + " can be restored only up to index " + run.index() + ": " + e.getMessage(), e);
         }
         return longest[0];
-    }
-
-    static int commandLength(EntryFrame entry) {
-        return entry.isCommand() || entry.isOnce() ? entry.length() : 0;
     }
 
     long neededFrom() {

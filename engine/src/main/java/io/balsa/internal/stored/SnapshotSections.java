@@ -125,7 +125,7 @@ public final class SnapshotSections {
     public static int versionOf(SnapshotStore.Content content) throws IOException {
         InputStream sessions = open(content);
         readSchemas(sessions);
-        FeedSection.read(sessions);
+        readSection(sessions, FEED, FEED_WITH_OWNERS, FEED_WITH_EVENTS);
         return versionIn(readVersion(sessions));
     }
 

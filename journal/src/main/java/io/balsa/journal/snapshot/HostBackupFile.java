@@ -45,6 +45,13 @@ public final class HostBackupFile {
     private final Map<Integer, Part> parts;
     private final SortedMap<Integer, SnapshotHead> heads = new TreeMap<>();
 
+    /**
+     * The groups to copy, by id.
+     *
+     * @param required without whose snapshot nothing is written
+     */
+    public record Selection(int required, IntPredicate others) {}
+
     private record Part(long offset, long length) {}
 
     private HostBackupFile(Path path, Map<Integer, Part> parts) {
@@ -139,19 +146,12 @@ public final class HostBackupFile {
      * Copies the newest intact snapshot of each group in the data directory of a host, which may run, and checks each copy. A group without
      * one is left out. The file appears as a whole, and is durable then.
      *
-     * @param requiredGroup without whose snapshot nothing is written
-     * @param groups selects the others, by id
      * @param warnings is told each newer snapshot that is passed over, and why
      * @throws NoSnapshot when the required group has none that is intact
      * @throws IOException when there is something at {@code target} already, or that cannot be written
      */
     public static HostBackupFile copyNewest(
-            Path directory,
-            Path target,
-            int requiredGroup,
-            IntPredicate groups,
-            HeldSection.Source held,
-            Consumer<String> warnings)
+            Path directory, Path target, Selection groups, HeldSection.Source held, Consumer<String> warnings)
             throws IOException {
         BackupFile.requireVacant(target);
         GroupFolders folders = new GroupFolders(directory, FileOperations.REAL, SpareRoom.NONE);
@@ -159,11 +159,11 @@ public final class HostBackupFile {
         Path unfinished = BackupFile.unfinished(target);
         try {
             try (Copying copying = backup.new Copying(unfinished, held, warnings)) {
-                if (!copying.add(requiredGroup, folders)) {
+                if (!copying.add(groups.required(), folders)) {
                     throw new NoSnapshot();
                 }
                 for (int groupId : folders.listGroups(warnings)) {
-                    if (groupId != requiredGroup && groups.test(groupId)) {
+                    if (groupId != groups.required() && groups.others().test(groupId)) {
                         copying.add(groupId, folders);
                     }
                 }

@@ -286,7 +286,11 @@ class BundledSnapshotsTest {
 
         var heads = SnapshotFiles.checkGroups(directory, _ -> {});
         HostBackupFile.copyNewest(
-                directory, directory.resolve("backup"), CATALOGUE, _ -> true, HeldSection.Source.NONE, _ -> {});
+                directory,
+                directory.resolve("backup"),
+                new HostBackupFile.Selection(CATALOGUE, _ -> true),
+                HeldSection.Source.NONE,
+                _ -> {});
         HostBackupFile backup = HostBackupFile.read(directory.resolve("backup"));
 
         assertThat(backup.heads()).containsOnlyKeys(1, 2, 300, CATALOGUE);
@@ -430,7 +434,11 @@ class BundledSnapshotsTest {
 
     private HostBackupFile backUp(List<String> warnings) throws IOException {
         return HostBackupFile.copyNewest(
-                directory, directory.resolve("backup"), CATALOGUE, _ -> true, HeldSection.Source.NONE, warnings::add);
+                directory,
+                directory.resolve("backup"),
+                new HostBackupFile.Selection(CATALOGUE, _ -> true),
+                HeldSection.Source.NONE,
+                warnings::add);
     }
 
     private SnapshotStore group(int id) {

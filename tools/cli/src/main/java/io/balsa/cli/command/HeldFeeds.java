@@ -53,14 +53,10 @@ final class HeldFeeds implements HeldSection.Source, AutoCloseable {
             return;
         }
         try {
-            if (connection == null) {
-                connection = options.connect();
-                connection.requireMembers();
-            }
             if (barrier.group(groupId) instanceof Catalogue.Entry group) {
-                try (RaftClient client = connection.await(connection.client().clientOf(group))) {
+                try (RaftClient client =
+                        connection().await(connection().client().clientOf(group))) {
                     fetch(
-                            connection,
                             client,
                             head,
                             state,
@@ -68,22 +64,25 @@ final class HeldFeeds implements HeldSection.Source, AutoCloseable {
                             " of group " + group.spec().name());
                 }
             } else {
-                fetch(connection, connection.cluster(), head, state, section, "");
+                fetch(connection().cluster(), head, state, section, "");
             }
         } catch (Failure | FeedException failure) {
             throw new IOException("cannot copy what the cursors hold: " + failure.getMessage(), failure);
         }
     }
 
+    private ClusterConnection connection() throws Failure {
+        if (connection == null) {
+            connection = options.connect();
+            connection.requireMembers();
+        }
+        return connection;
+    }
+
     /** A cursor at a gap has lost that part in the cluster too, unless it has moved on since the snapshot. */
-    private void fetch(
-            ClusterConnection via,
-            RaftClient client,
-            SnapshotHead head,
-            FeedState state,
-            OutputStream section,
-            String ofGroup)
+    private void fetch(RaftClient client, SnapshotHead head, FeedState state, OutputStream section, String ofGroup)
             throws IOException, Failure {
+        ClusterConnection via = connection();
         long wholeFrom;
         try (CommandFeed feed = client.tail(CommandFeed.END)) {
             wholeFrom =

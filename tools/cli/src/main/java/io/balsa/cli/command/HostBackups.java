@@ -60,7 +60,11 @@ final class HostBackups {
         try (StillBusy busy = new StillBusy(err, "copying");
                 HeldFeeds held = new HeldFeeds(directory, barrier, connection, this::warn)) {
             backup = HostBackupFile.copyNewest(
-                    directory, file, Catalogue.GROUP_ID, id -> barrier == null || barrier.covers(id), held, this::warn);
+                    directory,
+                    file,
+                    new HostBackupFile.Selection(Catalogue.GROUP_ID, id -> barrier == null || barrier.covers(id)),
+                    held,
+                    this::warn);
         } catch (HostBackupFile.NoSnapshot none) {
             throw new UserError(
                     directory + " has no intact snapshot of the catalogue; " + TAKE_SNAPSHOTS + " and back up again. "
