@@ -98,7 +98,7 @@
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>3.3.1</jackson.version>
     <guava.version>33.8.0-jre</guava.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <postgresql.version>42.7.15</postgresql.version>
