@@ -51,6 +51,9 @@ final class DeniedNames {
 
     /** Why the entry cannot be interpreted, and what to write. */
     static Optional<String> problem(String entry) {
+        if (SavedText.isUndecoded(entry)) {
+            return Optional.of(SavedText.WRONG_ENCODING);
+        }
         if (isNoName(entry) || entry.equals(CLIENT)) {
             return Optional.of(NO_NAME);
         }

@@ -75,6 +75,9 @@ final class Quantities {
     private static String typed(ConfigValue value) {
         String text = String.valueOf(value.unwrapped());
         String bare = Typing.strip(text);
+        if (SavedText.isUndecoded(text)) {
+            throw new IllegalArgumentException(Typing.quoted(text) + " " + Typing.whyUndecoded(value.origin()));
+        }
         // What surrounds a variable of the environment, such as a line feed, nobody sees or can mend in the file.
         Typing.check(value.origin().lineNumber() > 0 ? text : bare);
         return bare;

@@ -12,7 +12,19 @@ import org.apache.commons.io.input.XmlStreamReader;
  * @hidden Internal, not part of the API.
  */
 public final class SavedText {
+    /** Continues the name of a file's value that {@link #isUndecoded}. */
+    public static final String WRONG_ENCODING = "was not saved as UTF-8; save the file as UTF-8";
+
+    /** The same for an argument, a system property or an environment variable, which the JVM decodes by its locale. */
+    public static final String WRONG_LOCALE =
+            "is not valid in the encoding of this process's locale; write it in UTF-8, and set LC_ALL=C.UTF-8";
+
     private SavedText() {}
+
+    /** Whether a decoder has replaced some of its bytes, so that it is not the text that was meant. */
+    public static boolean isUndecoded(String text) {
+        return text.indexOf('\uFFFD') >= 0;
+    }
 
     /**
      * The text without its mark. Bytes that are not valid become U+FFFD, so that a comment in a legacy code page is harmless.

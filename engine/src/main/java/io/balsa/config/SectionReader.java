@@ -130,19 +130,30 @@ public final class SectionReader {
             reject(key, "is not a string; write it in double quotes");
             return "";
         }
-        return String.valueOf(value.unwrapped());
+        return decoded(key, value);
+    }
+
+    /** Does not quote the value, which may be a secret. */
+    private String decoded(String key, ConfigValue value) {
+        String text = String.valueOf(value.unwrapped());
+        if (SavedText.isUndecoded(text)) {
+            reject(key, "has a character that " + Typing.whyUndecoded(value.origin()));
+        }
+        return text;
     }
 
     /**
      * A list of strings. An error shows the example.
      *
-     * @param takesAny whether an element of another type is converted
+     * @param takesAny whether an element of another type is converted, and one that did not decode is kept
      */
     List<String> texts(String key, String example, boolean takesAny) {
         ConfigValue value = find(key);
         if (value instanceof ConfigList list
                 && (takesAny || list.stream().allMatch(one -> one.valueType() == ConfigValueType.STRING))) {
-            return list.stream().map(one -> String.valueOf(one.unwrapped())).toList();
+            return list.stream()
+                    .map(one -> takesAny ? String.valueOf(one.unwrapped()) : decoded(key, one))
+                    .toList();
         }
         if (value != null) {
             reject(key, "is not a list of strings; write, for example, " + key + " = " + example);

@@ -1,5 +1,6 @@
 package io.balsa.config;
 
+import com.typesafe.config.ConfigOrigin;
 import java.util.regex.Pattern;
 
 /** What gets into a value unseen: another program's quotes, a backslash that means something, characters without a shape. */
@@ -7,7 +8,6 @@ final class Typing {
     /** Every character that looks like a quote, but for the one that counts. */
     static final String OTHER_QUOTES = "“”„‟«»‹›‘’‚‛″′´`'";
 
-    private static final char NOT_DECODED = '\uFFFD';
     private static final String BLANK = "[\\s\\p{Z}\uFEFF]+";
     private static final Pattern AROUND = Pattern.compile("^" + BLANK + "|" + BLANK + "$");
     private static final String ESCAPED = "\b\t\n\f\r";
@@ -22,9 +22,6 @@ final class Typing {
 
     /** @throws IllegalArgumentException when the text holds what nobody means to write; the message says what to write */
     static void check(String text) {
-        if (text.indexOf(NOT_DECODED) >= 0) {
-            throw new IllegalArgumentException(quoted(text) + " was not saved as UTF-8; save the file as UTF-8");
-        }
         if (text.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(control(text));
         }
@@ -33,6 +30,11 @@ final class Typing {
             throw new IllegalArgumentException(text + " is in quotes that would be part of it; write \""
                     + text.substring(1, last) + "\" in straight double quotes");
         }
+    }
+
+    /** Why a value from there {@link SavedText#isUndecoded}. */
+    static String whyUndecoded(ConfigOrigin origin) {
+        return origin.lineNumber() > 0 ? SavedText.WRONG_ENCODING : SavedText.WRONG_LOCALE;
     }
 
     private static boolean isOtherQuote(int character) {

@@ -3,6 +3,7 @@ package io.balsa.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,32 @@ class SavedTextTest {
     void aCommentInACodePageHarmsNothing() {
         assertThat(read("# größer\n" + Configs.MINIMAL, StandardCharsets.ISO_8859_1))
                 .isEqualTo("# gr\uFFFD\uFFFDer\n" + Configs.MINIMAL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "denied = [\"client:Müller\"]",
+                "denied = [shop, Müller]",
+                "feed-readers = [Müller]",
+                "password = \"geheim-Müller\""
+            })
+    void aValueInACodePageIsRefusedWithItsCause(String setting) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("n.conf"),
+                Configs.MINIMAL + "balsa.security { certificate = a.pem, authorities = b.pem, " + setting + " }",
+                Charset.forName("windows-1252"));
+
+        assertThatThrownBy(() -> BalsaConfig.load(file))
+                .hasMessageContainingAll("n.conf:4", setting.split(" ", -1)[0], "save the file as UTF-8")
+                .hasMessageNotContaining("geheim");
+    }
+
+    /** The JVM decodes both by its locale. */
+    @Test
+    void aValueFromOutsideAFileNamesTheLocale() {
+        assertThatThrownBy(() -> Quantities.scalar(ConfigValueFactory.fromAnyRef("M\uFFFDller", "env variables"), ""))
+                .hasMessageContaining("LC_ALL=C.UTF-8");
     }
 
     @Test

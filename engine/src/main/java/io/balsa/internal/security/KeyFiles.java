@@ -126,7 +126,7 @@ final class KeyFiles {
 
     private static String firstLine(byte[] bytes) {
         String line = SavedText.decode(bytes).lines().findFirst().orElse("");
-        if (line.contains("\uFFFD")) {
+        if (SavedText.isUndecoded(line)) {
             throw new IllegalArgumentException("has a password in another encoding; save it as UTF-8");
         }
         return line;

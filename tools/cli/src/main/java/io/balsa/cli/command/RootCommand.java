@@ -1,6 +1,7 @@
 package io.balsa.cli.command;
 
 import io.balsa.config.HomePaths;
+import io.balsa.config.SavedText;
 import io.balsa.config.Spelling;
 import io.balsa.internal.platform.Release;
 import io.balsa.spi.TransportException;
@@ -13,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -84,6 +86,9 @@ public final class RootCommand {
         line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command.getErr()));
         CommandLine.IParameterExceptionHandler usual = line.getParameterExceptionHandler();
         line.setParameterExceptionHandler((wrong, arguments) -> {
+            if (reportsUndecoded(List.of(arguments), wrong.getCommandLine())) {
+                return CommandLine.ExitCode.USAGE;
+            }
             List<String> unknown = unknownIn(wrong);
             return unknown.isEmpty()
                     ? usual.handleParseException(wrong, arguments)
@@ -105,11 +110,21 @@ public final class RootCommand {
 
     /** Only the last command of a line runs, and it does not see the options of those before it. */
     private static int execute(CommandLine.ParseResult parsed) {
+        if (reportsUndecoded(parsed.expandedArgs(), parsed.commandSpec().commandLine())) {
+            return CommandLine.ExitCode.USAGE;
+        }
         for (var outer = parsed; outer.hasSubcommand(); outer = outer.subcommand()) {
             String inner = outer.subcommand().commandSpec().name();
             Given.warnOfNoEffect(outer.commandSpec(), "here; write " + CONFIG + " after " + inner, CONFIG);
         }
         return new CommandLine.RunLast().execute(parsed);
+    }
+
+    private static boolean reportsUndecoded(List<String> arguments, CommandLine command) {
+        Optional<String> wrong =
+                arguments.stream().filter(SavedText::isUndecoded).findFirst();
+        wrong.ifPresent(word -> command.getErr().println("balsa: the argument " + word + " " + SavedText.WRONG_LOCALE));
+        return wrong.isPresent();
     }
 
     /** The help lists commands in the order in which they were added. */

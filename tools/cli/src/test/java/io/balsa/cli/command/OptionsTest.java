@@ -84,6 +84,14 @@ class OptionsTest {
                 .contains("--keep-delays", "--keep-deadlines", "fires early");
     }
 
+    /** Without a locale, the JVM gives U+FFFD for each byte beyond ASCII. */
+    @Test
+    void anArgumentThatDidNotDecodeIsRefused() {
+        assertThat(run(2, "cert --config FILE --dir DIR/certs --client M\uFFFD\uFFFDller:read"))
+                .contains("LC_ALL=C.UTF-8");
+        assertThat(folder.resolve("certs")).doesNotExist();
+    }
+
     @Test
     void theValidityOfAnAuthorityCountsOnlyForANewOne() {
         String line = "cert --config FILE --dir DIR/certs --authority-days 400 --client ";
