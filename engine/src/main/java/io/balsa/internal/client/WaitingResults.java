@@ -1,5 +1,6 @@
 package io.balsa.internal.client;
 
+import io.balsa.spi.ArrayCost;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -30,13 +31,13 @@ final class WaitingResults {
 
     void add(int length) {
         if (length > SHORT_LENGTH) {
-            bytes.addAndGet(length);
+            bytes.addAndGet(ArrayCost.of(length));
         }
     }
 
     void remove(int length) {
         if (length > SHORT_LENGTH) {
-            bytes.addAndGet(-length);
+            bytes.addAndGet(-ArrayCost.of(length));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.internal.request;
 
 import io.balsa.internal.client.SessionMessage;
+import io.balsa.spi.ArrayCost;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,7 +28,7 @@ final class Mailbox {
     /** The unit in which memory is taken and freed. */
     static final class Block {
         /** The heap of its objects, and of a mailbox that has no other. */
-        static final int OVERHEAD = 192;
+        private static final int OVERHEAD = 192;
 
         final UnsafeBuffer bytes;
 
@@ -58,8 +59,12 @@ final class Mailbox {
             bytes = new UnsafeBuffer(new byte[capacity]);
         }
 
-        int cost() {
-            return bytes.capacity() + OVERHEAD;
+        long cost() {
+            return costOf(bytes.capacity());
+        }
+
+        static long costOf(int capacity) {
+            return ArrayCost.of(capacity) + OVERHEAD;
         }
 
         boolean isAwaited() {

@@ -104,7 +104,7 @@ public final class MessageBudget {
         int capacity = Math.max(
                 Integer.highestOneBit(usual),
                 BitUtil.findNextPositivePowerOfTwo(Mailbox.HEADER_LENGTH + payloadLength));
-        int cost = capacity + Block.OVERHEAD;
+        long cost = Block.costOf(capacity);
         if (usedBytes + cost > limit) {
             shrinkTo(limit - limit / STEPS - cost);
         }

@@ -1,5 +1,6 @@
 package io.balsa.internal.statemachine;
 
+import io.balsa.spi.ArrayCost;
 import org.jspecify.annotations.Nullable;
 
 /** Blocks of results that sessions have released, by sizes that are powers of two, so that applying commands allocates nothing. Loop thread. */
@@ -28,7 +29,10 @@ final class BlockPool {
     private int dropped;
 
     static int heapBytes(RetainedBlock block) {
-        return OVERHEAD + block.bytes.capacity();
+        int capacity = block.bytes.capacity();
+        // Blocks of short results end soon after the largest pooled size, and leave little of a region unused.
+        long taken = capacity <= 2 * LARGEST ? capacity : ArrayCost.of(capacity);
+        return (int) Math.min(Integer.MAX_VALUE, OVERHEAD + taken);
     }
 
     /** The heap that the results of all sessions take. It differs between replicas. */

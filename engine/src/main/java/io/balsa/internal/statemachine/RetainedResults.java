@@ -2,6 +2,7 @@ package io.balsa.internal.statemachine;
 
 import io.balsa.internal.wire.Guards;
 import io.balsa.internal.wire.ResultBlock;
+import io.balsa.spi.ArrayCost;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,7 +71,8 @@ final class RetainedResults {
 
     /** Estimates the heap that is taken once the results before {@code from} are released, and the commands up to {@code last} applied. */
     long expectedHeapBytes(long from, long last) {
-        long bytes = heapBytes + Math.max(0, last - Math.max(highest, from - 1)) * newestLength / newestCount;
+        long bytes =
+                heapBytes + Math.max(0, last - Math.max(highest, from - 1)) * ArrayCost.of(newestLength) / newestCount;
         for (int i = head; i < tail && at(i).end() <= from; i++) {
             bytes -= BlockPool.heapBytes(at(i));
         }

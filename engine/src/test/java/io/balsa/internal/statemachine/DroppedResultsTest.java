@@ -28,7 +28,7 @@ class DroppedResultsTest {
 
         Replica(long budget) {
             var config = new SessionConfig(1_000_000_000, 8, 1024, 64 << 20, SessionConfig.Messages.DEFAULT, budget);
-            log = new LogFixture(Service.of(echo, config));
+            log = new LogFixture(Service.of(echo, config), 1 << 20);
             log.machine.keepDigest(true);
             echo.hook = (command, result) -> {
                 String text = command.buffer().getStringWithoutLengthAscii(0, command.length());
@@ -59,6 +59,17 @@ class DroppedResultsTest {
         for (int i = 0; i < first.size(); i++) {
             assertThat(retried.get(i)).isIn(first.get(i), noticeFor(first.get(i)));
         }
+    }
+
+    /** G1 gives an array of half a region or more a whole one, which has 1 MiB in a small heap. */
+    @Test
+    void aLongResultCountsWithTheRegionThatItTakes() {
+        Replica roomy = new Replica(8L * BUDGET);
+        long own = roomy.log.openSession();
+
+        List<String> first = roomy.apply(own, 1, 20, 530_000);
+
+        assertThat(roomy.apply(own, 1, 20, 530_000)).filteredOn(first::contains).hasSizeBetween(1, 8);
     }
 
     @Test

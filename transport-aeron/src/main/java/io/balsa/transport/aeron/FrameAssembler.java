@@ -5,6 +5,7 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.balsa.internal.security.TlsFailures;
+import io.balsa.spi.ArrayCost;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,7 @@ abstract class FrameAssembler implements FragmentHandler {
 
     /** Of the buffers that grow with the frames. */
     long heapBytes() {
-        return collected.capacity() + (session == null ? 0 : session.heapBytes());
+        return ArrayCost.of(collected.capacity()) + (session == null ? 0 : session.heapBytes());
     }
 
     /** Between polls. */

@@ -9,6 +9,7 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.balsa.spi.ArrayCost;
 import io.balsa.spi.Backoff;
 import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.DirectBuffer;
@@ -234,7 +235,7 @@ final class Outbound {
 
     /** Without those of its session. */
     long heapBytes() {
-        return longFrame == null ? 0 : longFrame.capacity();
+        return longFrame == null ? 0 : ArrayCost.of(longFrame.capacity());
     }
 
     void releaseIdleBuffers() {

@@ -1,5 +1,7 @@
 package io.balsa.redis.store;
 
+import io.balsa.spi.ArrayCost;
+
 /**
  * What keys and values take on the heap, counted alike on every node whatever its collector: a little too much rather than too
  * little.
@@ -17,12 +19,6 @@ public final class HeapCost {
     /** Of one array in a collection, its bytes aside: its header, and its places in nodes that are not full. */
     private static final int MEMBER = 40;
 
-    /** The least that G1 divides the heap into. Arrays of half of that have regions for themselves. */
-    private static final int REGION = 1 << 20;
-
-    /** From here on it matters how many arrays fit into a region. */
-    private static final int LARGE = REGION / 32;
-
     private HeapCost() {}
 
     /** Of a name, a value or an element in a collection. */
@@ -36,10 +32,6 @@ public final class HeapCost {
 
     /** Bytes that an array of so many bytes takes, its header aside. */
     public static int ofArray(int length) {
-        if (length < LARGE) {
-            return length;
-        }
-        int size = length + Long.BYTES * 2;
-        return size >= REGION / 2 ? Integer.highestOneBit(size - 1) << 1 : REGION / (REGION / size);
+        return (int) ArrayCost.of(length);
     }
 }
