@@ -1,5 +1,6 @@
 package io.balsa.internal.request;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.internal.eventloop.LoopClock;
@@ -162,6 +163,41 @@ class QueueLimitTest {
 
         assertThat(limit.senders.hasSenders()).isFalse();
         assertThat(limit.senders.onTrust()).isZero();
+    }
+
+    @Test
+    void aSenderTakesOverWhatItsSessionHasShownUnderAnotherLeader() {
+        requireNonNull(limit.senders.accountOfSession(-7, 2)).charge(500, 500 * US, 8_000);
+
+        limit.senders.inherit(from, -7);
+        limit.senders.inherit(new Requester().set(Requester.CLIENT, 2, 0), -7);
+
+        assertThat(client(1).callNs()).isEqualTo(US);
+        assertThat(client(1).resultBytes()).isEqualTo(16);
+        assertThat(fill(client(1))).isGreaterThan(500);
+        assertThat(client(2).window()).isZero();
+    }
+
+    @Test
+    void onlySoManySessionsGetAnAccount() {
+        Account first = limit.senders.accountOfSession(1, 2);
+        assertThat(limit.senders.accountOfSession(2, 2)).isNotNull();
+
+        assertThat(limit.senders.accountOfSession(3, 2)).isNull();
+        assertThat(limit.senders.accountOfSession(1, 2)).isNotNull().isSameAs(first);
+    }
+
+    @Test
+    void theCommandsOfAnEndedTermLeaveTheQueueAndTheirSenderKeepsItsCost() {
+        AdmittedCommands commands = new AdmittedCommands(1, 0, limit);
+        client(1).charge(1, 8 * MS, 0);
+        commands.add(client(1), 5, 5);
+        commands.onApplied(2, nowNs);
+
+        commands.abandon();
+
+        assertThat(limit.senders.queuedNs()).isZero();
+        assertThat(client(1).callNs()).isEqualTo(8 * MS);
     }
 
     /** @return how many free calls were admitted, and are done */

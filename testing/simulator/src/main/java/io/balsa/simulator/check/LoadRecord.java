@@ -341,7 +341,9 @@ public final class LoadRecord implements NodeObserver, StepObserver {
         simulation.judgements.of(checker).judge();
         simulation.tell(() -> "--- " + checker + ": " + figures);
         if (!broken.isEmpty()) {
-            throw new Violation(checker, String.join("; ", broken) + "; figures: " + figures, simulation.where());
+            // Without its figures and its details, which follow a comma or a colon.
+            String bound = broken.getFirst().replaceAll("\\d+|[,:].*", "");
+            throw new Violation(checker, bound, String.join("; ", broken) + "; figures: " + figures, simulation.where());
         }
     }
 }

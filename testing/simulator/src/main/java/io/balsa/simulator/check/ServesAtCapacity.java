@@ -94,7 +94,7 @@ public final class ServesAtCapacity {
                 .sum();
         long percent = 100 * workNs / Math.max(1, servingNs());
         String work = percent + " % of the time went into costly calls that were answered";
-        require(percent >= leastPercent, "only " + work);
+        require(percent >= leastPercent || record.costly.isEmpty(), "only " + work);
         conclude(work + ", light callers " + LoadRecord.outcomesOf(record.light.stream())
                 + checkMedians("the light callers'", record.light));
     }

@@ -5,6 +5,7 @@ public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1;
 
     private final String checker;
+    private final String bound;
     private final String text;
 
     /**
@@ -13,14 +14,25 @@ public final class Violation extends AssertionError {
      * @param where seed, step and time
      */
     public Violation(String checker, String text, String where) {
+        this(checker, "", text, where);
+    }
+
+    /** @param bound which of the checker's several demands is missed, without numbers */
+    Violation(String checker, String bound, String text, String where) {
         super(checker + ": " + text + "; " + where);
         this.checker = checker;
+        this.bound = bound;
         this.text = text;
     }
 
     /** Name of the checker that found it. */
     public String checker() {
         return checker;
+    }
+
+    /** Which demand is missed, if the checker has several with different causes; else empty. */
+    public String bound() {
+        return bound;
     }
 
     /** What is wrong. */

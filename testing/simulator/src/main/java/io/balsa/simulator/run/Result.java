@@ -1,5 +1,6 @@
 package io.balsa.simulator.run;
 
+import io.balsa.simulator.check.Violation;
 import io.balsa.simulator.plan.Plan;
 import io.balsa.simulator.plan.Shrinker;
 import java.util.function.Consumer;
@@ -24,7 +25,16 @@ public record Result(Plan plan, @Nullable Failure failure, long traceHash, long 
      * @param text  for people
      * @param cause with its stack
      */
-    public record Failure(String kind, String text, Throwable cause) {}
+    public record Failure(String kind, String text, Throwable cause) {
+        /** Whether both are of one kind, and miss the same bound of a checker that has several. */
+        boolean isLike(Failure other) {
+            return kind.equals(other.kind) && bound().equals(other.bound());
+        }
+
+        private String bound() {
+            return cause instanceof Violation violation ? violation.bound() : "";
+        }
+    }
 
     /** The same run, of which something else turned out to be wrong. */
     Result failed(Failure other) {
@@ -49,7 +59,7 @@ public record Result(Plan plan, @Nullable Failure failure, long traceHash, long 
         Result[] smallest = {this};
         Predicate<Plan> failsAlike = candidate -> {
             Result other = runner.apply(candidate);
-            boolean isSame = other.failure != null && other.failure.kind().equals(failure.kind());
+            boolean isSame = other.failure != null && other.failure.isLike(failure);
             smallest[0] = isSame ? other : smallest[0];
             return isSame;
         };

@@ -56,6 +56,56 @@ class SenderCostsTest {
                         + " costUs=20000 resultBytes=0 perSecond=100 ms=6000");
     }
 
+    @Test
+    void aLightClientKeepsItsCostThroughAFailover() {
+        assertServed(Run.of(failover("remote")));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"remote, true", "follower, false", "follower, true"})
+    void thatHoldsForCallersInMembersAndOnHosts(String light, boolean isOnHosts) {
+        Plan plan = failover(light);
+        assertServed(isOnHosts ? PlanOnHosts.of(plan) : Run.of(plan));
+    }
+
+    /** A call waits behind several commands of 100 ms. */
+    private static Plan failover(String light) {
+        return plan(
+                "submit-ms=5000 session-ms=10000 safety-ms=18000",
+                "2s serve-light-callers roundMs=500 percent=70 ms=10000",
+                "2s offer-load at=" + light + " callers=1 calls=commands bytes=32 perSecond=1000 ms=10000",
+                "2s offer-work team=1 at=remote callers=1 calls=commands costUs=100000 resultBytes=0 perSecond=30"
+                        + " ms=10000",
+                "5s crash-leader ms=12000");
+    }
+
+    /** The leader has forgotten the client's first command, so its slow start has rounds of over a second. */
+    @Test
+    void aLightClientLosesNoCallWhenAllDisksTurnSlow() {
+        assertPasses(AnswersInTime.NAME, Run.of(slowDisks("remote", 18, 32)));
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"remote, 7, 32", "remote, 7, 1000", "follower, 7, 32", "follower, 7, 1000", "leader, 7, 32"})
+    void thatHoldsForAKnownSenderAndOnHosts(String place, int fromSecond, int bytes) {
+        assertPasses(AnswersInTime.NAME, Run.of(slowDisks(place, fromSecond, bytes)));
+        assertPasses(AnswersInTime.NAME, PlanOnHosts.of(slowDisks(place, fromSecond, bytes)));
+    }
+
+    private static Plan slowDisks(String place, int fromSecond, int bytes) {
+        String callers = " at=" + place + " callers=1 calls=commands";
+        return plan(
+                "election-ms=2000 submit-ms=5000 session-ms=20000 safety-ms=" + (fromSecond + 16) * 1_000,
+                "5s offer-burst" + callers + " count=1 refillMs=0",
+                "7s slow-sync node=1 minUs=700000 maxUs=720000",
+                "7s slow-sync node=2 minUs=700000 maxUs=720000",
+                "7s slow-sync node=3 minUs=700000 maxUs=720000",
+                fromSecond + "s answer-all ms=10000",
+                fromSecond + "s offer-load" + callers + " bytes=" + bytes + " perSecond=50 ms=10000");
+    }
+
     /** The neighbour asks for twice as many bytes as the links carry. */
     @Tag("thorough")
     @ParameterizedTest

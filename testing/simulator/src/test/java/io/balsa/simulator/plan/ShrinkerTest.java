@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 
 /** A failing plan becomes as small as it can be while it fails in the same way. */
 class ShrinkerTest {
+    private static final String LOAD = "seed=1 default-limits=1 sessions=1 clients=1 think-ms=4000 segment-bytes=262144"
+            + " safety-ms=5000 submit-ms=1000; 1s serve-light-callers roundMs=0 percent=30 ms=2000";
+
     private static final Plan LARGE = largest();
 
     private static Plan largest() {
@@ -65,6 +68,28 @@ class ShrinkerTest {
         Plan smallest = failed.shrunk(plan -> play(plan, any -> true, "another"), 100, line -> {})
                 .plan();
         assertThat(smallest).isEqualTo(LARGE);
+    }
+
+    /** Light callers overload the cluster. Without them, the same checker finds too little costly work. */
+    @Test
+    void anotherBoundOfTheSameCheckerIsNotTakenForThisOne() {
+        String light = "1s offer-work team=0 at=remote callers=1 calls=commands costUs=20000 resultBytes=0"
+                + " perSecond=150 ms=2000";
+        String costly = "1s offer-work-burst team=1 at=remote callers=1 calls=commands costUs=1000 resultBytes=0 count=1";
+        Result failed = Run.of(Plan.parse(LOAD + "; " + light + "; " + costly));
+        Result other = Run.of(Plan.parse(LOAD + "; " + costly));
+        assertThat(other.failure()).extracting(Result.Failure::text).asString().contains("only 0 % of the time");
+
+        assertThat(failed.shrunk(_ -> other, 10, _ -> {})).isSameAs(failed);
+        assertThat(failed.shrunk(Run::of, 8, _ -> {}).failure())
+                .extracting(Result.Failure::text)
+                .asString()
+                .contains("light calls failed");
+    }
+
+    @Test
+    void aDemandWithoutItsLoadIsNoFailure() {
+        assertThat(Run.of(Plan.parse(LOAD)).failure()).isNull();
     }
 
     /** As an engine would that does not commit without two nodes: a smaller cluster has no majority without them. */
