@@ -66,6 +66,16 @@ public final class QueueDelay {
         return timedUnits != 0;
     }
 
+    /** What was in flight when the present round began. */
+    public long timedUnits() {
+        return timedUnits;
+    }
+
+    /** When the present round began, or the last. */
+    public long timedAtNs() {
+        return timedAtNs;
+    }
+
     /**
      * Times what has just entered the queue.
      *

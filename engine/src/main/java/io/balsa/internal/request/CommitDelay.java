@@ -25,8 +25,6 @@ final class CommitDelay {
     private final double leastShare;
 
     private long timedIndex;
-    private long timedAtNs;
-    private long timedBytes;
 
     /** Since the last round ended, or nothing was uncommitted. */
     private long forwardedBytes;
@@ -54,7 +52,7 @@ final class CommitDelay {
     void poll(long nowNs) {
         boolean isFirst = term != raft.term();
         if (queue.isTiming()) {
-            timedShare = Math.min(timedShare, shareOf(timedBytes));
+            timedShare = Math.min(timedShare, shareOf(queue.timedUnits()));
         }
         if (isFirst) {
             queue.cancel();
@@ -62,7 +60,7 @@ final class CommitDelay {
             queue.countAtLeast(forwardedBytes);
             forwardedBytes = 0;
             queue.end(nowNs);
-            uncommittedSinceNs = timedAtNs;
+            uncommittedSinceNs = queue.timedAtNs();
         }
         uncommittedSinceNs = isFirst || commitIndex == lastIndex ? nowNs : uncommittedSinceNs;
         if (isFirst || commitIndex != raft.commitIndex() || commitIndex == lastIndex) {
@@ -70,11 +68,9 @@ final class CommitDelay {
         }
         if (!queue.isTiming() && (isFirst || lastIndex != raft.lastIndex()) && raft.commitIndex() < raft.lastIndex()) {
             timedIndex = raft.lastIndex();
-            timedAtNs = nowNs;
             // The followers may already have what an earlier leader has left uncommitted.
             long bytes = isFirst ? Math.min(FEW_BYTES, uncommittedBytes()) : uncommittedBytes();
             queue.begin(nowNs, bytes, areFew(bytes, 2));
-            timedBytes = bytes;
             lastShare = timedShare;
             timedShare = shareOf(bytes);
         }

@@ -8,6 +8,7 @@ import io.balsa.harness.CappedCluster;
 import io.balsa.harness.CostlyService;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -95,6 +96,67 @@ class NeighbourTest {
         long after = light.submit(CostlyService.cancel(1, TIMERS)).join().asLong();
         assertOutcomesAgree(after - 1 - before, Stream.concat(ofLight.stream(), ofHeavy.stream()));
         cluster.assertAllRun();
+    }
+
+    /** The light client sends 1,000 commands a second, and the neighbour three times what a state machine can do. */
+    @ParameterizedTest
+    @CsvSource({"100, false", "20, false", "100, true"})
+    void thatHoldsThroughATransferAndAKill(int costMs, boolean isOnHosts) throws Exception {
+        CappedCluster cluster =
+                isOnHosts ? CappedCluster.ofHosts(3, "", "-Xmx512m") : CappedCluster.ofNodes(3, "", "-Xmx512m");
+        RaftClient light = cluster.client();
+        RaftClient heavy = cluster.client();
+        byte[] costly = CostlyService.call(Duration.ofMillis(costMs), 8);
+        heavy.submit(FREE).join().asLong();
+        warmUp(light);
+        long before = light.submit(FREE).join().asLong();
+        RaftClient operator = cluster.client();
+        long term = cluster.term(1);
+
+        Map<String, List<CompletableFuture<Ended>>> lightCalls = new LinkedHashMap<>();
+        List<CompletableFuture<Ended>> heavyCalls = new ArrayList<>();
+        int killed = 0;
+        for (String phase : List.of("at first", "through a transfer", "through a kill")) {
+            int leader = cluster.awaitLeader(1);
+            if (phase.endsWith("transfer")) {
+                var unused = operator.transferLeadership(leader % 3 + 1);
+            } else if (phase.endsWith("kill")) {
+                cluster.member(leader).kill();
+                killed = leader;
+            }
+            List<CompletableFuture<Ended>> calls = lightCalls.computeIfAbsent(phase, _ -> new ArrayList<>());
+            long startNs = System.nanoTime();
+            for (int i = 1; i <= 2 * SECONDS * 1_000; i++) {
+                LockSupport.parkNanos(startNs + i * SECOND_NS / 1_000 - System.nanoTime());
+                calls.add(call(light, FREE, true));
+                if (i % (costMs / 3) == 0) {
+                    heavyCalls.add(call(heavy, costly, true));
+                }
+            }
+        }
+        List<Ended> all =
+                new ArrayList<>(heavyCalls.stream().map(CompletableFuture::join).toList());
+        StringBuilder report = new StringBuilder(costMs + " ms on " + (isOnHosts ? "hosts" : "nodes"));
+        report.append(": neighbour ").append(figures(all));
+        lightCalls.forEach((phase, calls) -> {
+            List<Ended> ended = calls.stream().map(CompletableFuture::join).toList();
+            report.append("; light client ").append(phase).append(' ').append(figures(ended));
+            all.addAll(ended);
+        });
+        IO.println(report + "; new terms " + (cluster.term(killed % 3 + 1) - term));
+
+        assertOutcomesAgree(light.submit(FREE).join().asLong() - 1 - before, all.stream());
+        assertThat(cluster.ended()).containsExactly(killed);
+    }
+
+    /** In a JVM that is still compiling, no command is light. */
+    private static void warmUp(RaftClient client) {
+        for (int wave = 0; wave < 200; wave++) {
+            Stream.generate(() -> client.submit(FREE))
+                    .limit(100)
+                    .toList()
+                    .forEach(call -> call.join().asLong());
+        }
     }
 
     private static void assertOutcomesAgree(long appliedCommands, Stream<Ended> calls) {

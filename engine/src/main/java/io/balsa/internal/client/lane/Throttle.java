@@ -377,8 +377,9 @@ final class Throttle {
         if (!hasWaited || request.mayApply() || !(hasWindow() || backlog.hasBeenServed())) {
             return false;
         }
-        long roundNs = Math.max(path.roundNs(), path.hasQueue() ? path.predictNs(bytesOf(inFlight), nowNs()) : 0);
-        long ahead = hasLongResults ? Math.max(inFlight + framed, callsBefore) : inFlight;
+        long sent = inFlight + framed;
+        long roundNs = Math.max(path.roundNs(), path.hasQueue() ? path.predictNs(bytesOf(sent), nowNs()) : 0);
+        long ahead = hasLongResults ? Math.max(sent, callsBefore) : sent;
         if (hasLongResults) {
             // Long results come one after another, and so short a queue of them does not show as one.
             long unseenNs = 2 * path.roundNs() + LINK_DELAY_NS;

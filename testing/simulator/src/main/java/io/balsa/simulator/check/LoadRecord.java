@@ -343,7 +343,8 @@ public final class LoadRecord implements NodeObserver, StepObserver {
         if (!broken.isEmpty()) {
             // Without its figures and its details, which follow a comma or a colon.
             String bound = broken.getFirst().replaceAll("\\d+|[,:].*", "");
-            throw new Violation(checker, bound, String.join("; ", broken) + "; figures: " + figures, simulation.where());
+            throw new Violation(
+                    checker, bound, String.join("; ", broken) + "; figures: " + figures, simulation.where());
         }
     }
 }

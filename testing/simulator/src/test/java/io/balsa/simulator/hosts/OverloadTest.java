@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Under overload a cluster serves at its capacity, and a load that only looks like one loses no call. */
 class OverloadTest {
     private static final int EFFORT = Integer.getInteger("test.effort", 1);
+    private static final long FROM = Long.getLong("test.from", 1);
 
     private static final String SETTINGS =
             "seed=1 default-limits=1 sessions=1 clients=1 think-ms=4000 segment-bytes=262144";
@@ -176,7 +177,7 @@ class OverloadTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void generatedPlansPass(boolean isOnHosts) {
-        for (int seed = 1; seed <= 12 * EFFORT; seed++) {
+        for (long seed = FROM; seed < FROM + 12 * EFFORT; seed++) {
             Plan plan = Generators.drawOnly("lasting-overload", seed);
             String checker = plan.toString().contains("answer-all") ? AnswersInTime.NAME : ServesAtCapacity.NAME;
             assertPasses(checker, isOnHosts ? PlanOnHosts.of(plan) : Run.of(plan));

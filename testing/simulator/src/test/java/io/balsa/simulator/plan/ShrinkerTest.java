@@ -75,7 +75,8 @@ class ShrinkerTest {
     void anotherBoundOfTheSameCheckerIsNotTakenForThisOne() {
         String light = "1s offer-work team=0 at=remote callers=1 calls=commands costUs=20000 resultBytes=0"
                 + " perSecond=150 ms=2000";
-        String costly = "1s offer-work-burst team=1 at=remote callers=1 calls=commands costUs=1000 resultBytes=0 count=1";
+        String costly =
+                "1s offer-work-burst team=1 at=remote callers=1 calls=commands costUs=1000 resultBytes=0 count=1";
         Result failed = Run.of(Plan.parse(LOAD + "; " + light + "; " + costly));
         Result other = Run.of(Plan.parse(LOAD + "; " + costly));
         assertThat(other.failure()).extracting(Result.Failure::text).asString().contains("only 0 % of the time");
