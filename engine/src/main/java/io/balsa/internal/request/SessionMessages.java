@@ -285,6 +285,17 @@ public final class SessionMessages implements Outbox, LoopPart {
                 client.isReportDue = true;
                 list(client);
             }
+            if (client != null && hasEnded(client.session)) {
+                sendLastMessages(client);
+            }
+        }
+    }
+
+    /** A refused command makes the client leave its session. The notice of the end still follows the replies, which may have results. */
+    private void sendLastMessages(RemoteSubscriber client) {
+        if (mayListen(client) && !isSilenced() && !client.isPaused() && !service.isUnverified()) {
+            client.isReportDue = false;
+            frames().send(client, service.messagesEverTo(client.session), 0);
         }
     }
 
@@ -407,11 +418,20 @@ public final class SessionMessages implements Outbox, LoopPart {
 
     /** Once a turn, before calls are taken. */
     public void followSession() {
-        ownMessages.follow(own.id());
+        ownMessages.follow(self != null && awaitsEndOf(self) ? self.session : own.id());
         if (ownMessages.session() != (self == null ? 0 : self.session)) {
             subscribe(ownMessages.session());
             isOwnDue = true;
         }
+    }
+
+    /** The leader's refusal can reveal the end of a session before this replica has applied its last messages, and the start of the next. */
+    private boolean awaitsEndOf(Subscriber listener) {
+        return (own.id() == 0 || own.id() > appliedIndex.getAsLong())
+                && listener.session == ownMessages.session()
+                && !hasEnded(listener.session)
+                && !isSilenced()
+                && !service.isFenced();
     }
 
     /** @param session of this process; 0 for none */

@@ -142,6 +142,43 @@ class ManagedSessionsTest {
     }
 
     @Test
+    void theReasonArrivesBeforeTheRefusalOfALaterCommand() {
+        Remote victim = cluster.keptAlive();
+        Name session = victim.session();
+        for (int i = 0; i < 20; i++) {
+            victim.submit(Adder.add(1)).asLong();
+        }
+        victim.framesPerTurn = 1;
+
+        victim.send(broadcastAndEnd(7, session.id()));
+        victim.send(Adder.add(1));
+        cluster.pass(200);
+
+        assertThat(victim.heard.numbers).startsWith(GREETING, 7L).containsOnlyOnce(EVICTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeWithMoreCommandsInFlightGetsTheReason(boolean leads) {
+        Node node = leads ? nodes.leader() : nodes.follower();
+        Heard heard = new Heard();
+        node.loop.deliverTo(heard);
+        nodes.openSession(node);
+        for (int i = 0; i < 20; i++) {
+            nodes.outcome(node.add(1));
+        }
+        cluster.pass(200);
+
+        var _ = node.submit(broadcastAndEnd(7, node.sessions.listed().getFirst()));
+        node.loop.turn();
+        var _ = node.add(1);
+        node.loop.turn();
+        cluster.pass(200);
+
+        assertThat(heard.numbers).startsWith(GREETING, 7L, EVICTED, MISSED).containsOnlyOnce(EVICTED);
+    }
+
+    @Test
     void aNodeHearsOfItsEviction() {
         Node node = nodes.follower();
         Heard heard = new Heard();

@@ -15,8 +15,11 @@ import io.balsa.internal.client.SessionTerms;
 import io.balsa.internal.client.remote.ClientLoop;
 import io.balsa.internal.client.remote.ClientSettings;
 import io.balsa.internal.runtime.TurnedCluster.Node;
+import io.balsa.spi.ClientTransport;
 import io.balsa.testing.MemoryClientTransport;
 import io.balsa.testing.MemoryNetwork;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +51,7 @@ final class SessionCluster {
         final CallForms calls;
         List<Long> heardAtLastLoss = List.of();
         boolean isPaused;
+        int framesPerTurn = Integer.MAX_VALUE;
         private final PendingCalls pending;
         private final ClientLoop loop;
 
@@ -73,7 +77,7 @@ final class SessionCluster {
             pending = new PendingCalls(settings.limits(), nodes.clock::nowNs, ++processes, CallEvents.logged());
             loop = new ClientLoop(
                     settings,
-                    EarlierRelease.asking(clientVersion, transport),
+                    EarlierRelease.asking(clientVersion, paced(transport)),
                     pending,
                     nodes.clock::nowNs,
                     Long.MAX_VALUE - processes);
@@ -81,6 +85,22 @@ final class SessionCluster {
             loop.closeSessionAtEnd();
             calls = pending.forms();
             running.add(this);
+        }
+
+        private ClientTransport paced(ClientTransport real) {
+            InvocationHandler handler = (_, method, arguments) -> method.getName()
+                            .equals("poll")
+                    ? real.poll(
+                            (ClientTransport.FrameHandler) arguments[0], Math.min((int) arguments[1], framesPerTurn))
+                    : method.invoke(real, arguments);
+            return (ClientTransport) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {ClientTransport.class}, handler);
+        }
+
+        /** As a batch of its own, while the nodes stand still. */
+        void send(byte[] command) {
+            var _ = calls.call(CallForms.SUBMIT, new UnsafeBuffer(command), 0, command.length);
+            loop.turn();
         }
 
         Outcome submit(byte[] command) {
