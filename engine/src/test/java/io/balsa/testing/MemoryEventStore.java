@@ -19,6 +19,9 @@ public final class MemoryEventStore implements EventStore {
     private BiConsumer<Span, IOException> damageListener = (_, _) -> {};
     private boolean isFull;
 
+    /** Runs within each write. */
+    public Runnable onWrite = () -> {};
+
     public synchronized void setFull(boolean full) {
         isFull = full;
     }
@@ -47,6 +50,7 @@ public final class MemoryEventStore implements EventStore {
         if (isFull) {
             throw new IOException("No space left on device");
         }
+        onWrite.run();
         files.put(span, Arrays.copyOf(events, span.length()));
         unsynced.add(span);
     }

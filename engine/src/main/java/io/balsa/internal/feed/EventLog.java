@@ -213,15 +213,16 @@ public final class EventLog implements FeedEvents.Sink, EventMemory.Holder, Loop
 
     /** Moves to a longer block, or to the next one. That takes the earlier events of the index along, unless they fill the present one. */
     private void extendTail(long index, int length) {
-        if (tail.length() == 0 || (long) tail.length() + length <= memory.blockLength) {
-            EventBlock longer = memory.newTail(this, tail.length() + length);
-            longer.append(tail, 0);
-            complete(tailFrom, 0, longer);
+        int bytes = tail.length() == 0 ? length : (int) Math.min((long) tail.length() + length, memory.blockLength);
+        // While this waits for the disk, another group of the host may run, and end the tail.
+        EventBlock next = memory.newTail(this, bytes);
+        if (tail.length() == 0 || length <= next.capacity() - tail.length()) {
+            next.append(tail, 0);
+            complete(tailFrom, 0, next);
         } else if (tail.indexAt(0) == index) {
-            complete(new Place(index, lastNumber), tail.length(), memory.newTail(this, memory.blockLength));
+            complete(new Place(index, lastNumber), tail.length(), next);
         } else {
             int offset = tail.find(index, 0);
-            EventBlock next = memory.newTail(this, memory.blockLength);
             next.append(tail, offset);
             complete(Place.before(index), offset, next);
         }
@@ -273,18 +274,18 @@ public final class EventLog implements FeedEvents.Sink, EventMemory.Holder, Loop
 
     /** If the disk takes none, events go: first those that no cursor holds, and then the newest. */
     @Override
-    public void freeMemory() {
-        int blocks = inMemory.size();
+    public void freeMemory(int bytes) {
         if (store == null) {
             drop(inMemory.getFirst());
             return;
         }
-        if (!writer().drainNow()) {
+        boolean isWritten = writer().drainNow();
+        if (!isWritten) {
             purgeBefore(heldFrom.getAsLong());
-            writer().drainNow();
+            isWritten = writer().drainNow();
         }
         releaseWritten();
-        if (inMemory.size() == blocks) {
+        if (!isWritten && !inMemory.isEmpty() && !memory.hasRoom(bytes)) {
             giveUp(inMemory.getLast());
         }
     }
@@ -329,23 +330,25 @@ public final class EventLog implements FeedEvents.Sink, EventMemory.Holder, Loop
         }
     }
 
+    private boolean isHeld() {
+        return store != null && heldFrom.getAsLong() != Long.MAX_VALUE;
+    }
+
     /** How many indexes a leader may have appended and not applied, so that no event which a cursor holds lacks room. */
     public long mostUnapplied() {
-        return forecast == null || store == null || heldFrom.getAsLong() == Long.MAX_VALUE
-                ? Long.MAX_VALUE
-                : forecast.mostUnapplied();
+        return forecast == null || !isHeld() ? Long.MAX_VALUE : forecast.mostUnapplied();
     }
 
     /**
      * Once a turn.
      *
      * @param appliedWhole the last index of the last entry that is applied whole
-     * @param logEnd the last index of the log
+     * @param admittedIndex the end of the log on a leader, and otherwise 0
      */
-    public void poll(long appliedWhole, long logEnd, long nowNs) {
+    public void poll(long appliedWhole, long admittedIndex, long nowNs) {
         if (addedBytes > 0) {
             forecast = forecast == null ? new EventForecast(memory) : forecast;
-            forecast.onTurn(appliedWhole - wholeIndex, addedBytes, hasTail() ? logEnd - appliedWhole : 0);
+            forecast.onTurn(appliedWhole - wholeIndex, addedBytes, isHeld() ? admittedIndex - appliedWhole : 0);
         }
         wholeIndex = appliedWhole;
         releaseWritten();

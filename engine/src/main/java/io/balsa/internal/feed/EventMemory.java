@@ -43,8 +43,8 @@ public final class EventMemory {
         /** Completes the block that it is filling. */
         void endTail();
 
-        /** Frees at least one of its complete blocks. */
-        void freeMemory();
+        /** Frees complete blocks, toward room for so many bytes. It may wait for the disk. */
+        void freeMemory(int bytes);
     }
 
     public EventMemory(LimitsConfig limits) {
@@ -96,9 +96,13 @@ public final class EventMemory {
 
     /** Frees complete blocks until so many more bytes fit. A command cannot wait for a later turn, so the loop writes them itself. */
     void makeRoom(int bytes) {
-        while (used + bytes > limit && !writers.isEmpty()) {
-            writers.getFirst().freeMemory();
+        while (!hasRoom(bytes) && !writers.isEmpty()) {
+            writers.getFirst().freeMemory(bytes);
         }
+    }
+
+    boolean hasRoom(int bytes) {
+        return used + bytes <= limit;
     }
 
     /** Counts a block. */

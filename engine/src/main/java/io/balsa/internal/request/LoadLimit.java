@@ -49,6 +49,7 @@ public final class LoadLimit implements LoopPart {
     /** From the question of a read until it may be answered; null while {@link #reads} is idle. */
     private @Nullable RecentMedian readRounds;
 
+    private LongSupplier eventRoom = () -> Long.MAX_VALUE;
     private long busyAtPollNs;
     private long refusedCommands;
     private long refusedReads;
@@ -79,6 +80,11 @@ public final class LoadLimit implements LoopPart {
         readCost = new WorkCost(context.clock());
         commits = new CommitDelay(raft, delayNs, host);
         timers = new TimerPace(context, service, commits, delayNs);
+    }
+
+    /** Sets how many indexes may be unapplied, going by the room for their events. */
+    public void limitByEvents(LongSupplier mostUnapplied) {
+        eventRoom = mostUnapplied;
     }
 
     /** Once a turn, after entries were committed and applied. */
@@ -179,8 +185,10 @@ public final class LoadLimit implements LoopPart {
         admitted.limit.advance(nowNs);
         admitted.limit.senders.inherit(from, session);
         Account sender = admitted.limit.senders.accountOf(from, commandCost);
-        if (count > 1 && Math.max(count * sender.callNs(), commits.predictNs(length, nowNs)) > 2 * delayNs) {
-            // Other callers would wait behind this batch for too long.
+        long mostUnapplied = eventRoom.getAsLong();
+        long batchNs = Math.max(count * sender.callNs(), commits.predictNs(length, nowNs));
+        if (count > 1 && (batchNs > 2 * delayNs || count > mostUnapplied)) {
+            // Other callers would wait behind this batch for too long, or its events would find no room.
             return Verdict.SPLIT;
         }
         long waitedNs = commits.waitedNs(nowNs);
@@ -188,8 +196,12 @@ public final class LoadLimit implements LoopPart {
         // Rounds that have just become long show only in the present one.
         long roundNs = Math.max(Math.min(commits.queue.baseNs(), commits.queue.roundNs()), waitedNs);
         Verdict verdict = admitted.limit.judgeShare(from, sender, count, roundNs + from.roundTripNs, replies);
+        long unapplied = raft.lastIndex() - appliedIndex.getAsLong();
+        boolean lacksRoom = unapplied > 0 && unapplied + count > mostUnapplied;
         if (verdict == Verdict.ADMITTED
-                && (timers.holdsBack(from) || !hasTimeFor(admitted, sender, from.roundTripNs, count, length))) {
+                && (lacksRoom
+                        || timers.holdsBack(from)
+                        || !hasTimeFor(admitted, sender, from.roundTripNs, count, length))) {
             verdict = Verdict.BUSY;
         }
         refusedCommands += verdict == Verdict.BUSY ? count : 0;

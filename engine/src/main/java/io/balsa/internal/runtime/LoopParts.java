@@ -141,6 +141,7 @@ final class LoopParts {
         var divergence = add(new DivergenceMonitor(context, machine, journal, setup.listener, version.members));
         proposals.shareReplayRecord(divergence.replay::copyOfRecord);
         EventLog events = add(setup.newEventLog());
+        load.limitByEvents(events::mostUnapplied);
         return add(
                 new Applier(context, journal, events, machine, pending, answers, divergence, load, setup.restored()));
     }

@@ -253,7 +253,8 @@ public final class NodeLoop implements Loop, LoopView, JournalEvents {
         parts.cluster.poll();
         parts.probes.poll(applied);
         upkeep += parts.snapshots == null ? 0 : parts.snapshots.poll();
-        parts.applier.events.poll(parts.applier.wholeIndex(), raft.lastIndex(), clock.nowNs());
+        parts.applier.events.poll(
+                parts.applier.wholeIndex(), parts.context.isLeader() ? raft.lastIndex() : 0, clock.nowNs());
     }
 
     /** Sends replies and messages, and wakes local callers. What no caller waits for comes after that. */

@@ -7,6 +7,7 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.statemachine.FeedEvents;
 import io.balsa.internal.wire.NewEvent;
+import io.balsa.spi.EventStore.Span;
 import io.balsa.testing.MemoryEventStore;
 import java.io.Flushable;
 import java.io.IOException;
@@ -52,6 +53,30 @@ class EventLogTest {
         Objects.requireNonNull(log.onSnapshot(7, false, true)).flush();
 
         assertThat(store.list()).singleElement().matches(file -> file.lastIndex() == 7 && file.length() == 0);
+    }
+
+    /** A host sets a group aside while it waits, also within a command. */
+    @Test
+    void anotherGroupMayEndTheTailOfOneThatWaitsForTheDisk() throws IOException {
+        EventMemory memory = new EventMemory(
+                CONFIG.limits().toBuilder().maxFeedEventBytes(16 * 1024).build());
+        EventLog waiting = new EventLog(memory, store, new BackgroundTasks(_ -> {}));
+        store.onWrite = waiting::endTail;
+
+        for (int index = 1; index <= 100; index++) {
+            for (int number = 1; number <= 5; number++) {
+                waiting.add(event(index, number, 63));
+            }
+        }
+        store.onWrite = () -> {};
+        Objects.requireNonNull(waiting.onSnapshot(100, true, true)).flush();
+
+        assertThat(store.list().stream().mapToInt(Span::length).sum()).isEqualTo(500 * 100);
+        assertThat(waiting.missingFrom(1)).isNull();
+    }
+
+    private static NewEvent event(long index, int number, int length) {
+        return new NewEvent().at(index, number, 0).published(new byte[] {'t'}, new UnsafeBuffer(new byte[length]));
     }
 
     private Flushable beginSnapshotAfterAnEvent() {

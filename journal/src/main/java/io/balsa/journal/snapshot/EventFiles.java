@@ -182,12 +182,17 @@ final class EventFiles implements EventStore {
         Path path = fileOf(span);
         byte[] header = headerOf(span, events);
         folder.create();
-        try {
-            // Not in the journal's spare room, which a snapshot needs to free the disk.
-            writeFile(path, header, events, span.length());
-        } catch (IOException cause) {
-            folder.delete(path);
-            throw Failures.writing(path, cause);
+        for (boolean isWritten = false; !isWritten; ) {
+            try {
+                writeFile(path, header, events, span.length());
+                isWritten = true;
+            } catch (IOException cause) {
+                folder.delete(path);
+                // Not in the journal's spare room, which a snapshot needs to free the disk.
+                if (!folder.journal().releaseForEvents(cause)) {
+                    throw Failures.writing(path, cause);
+                }
+            }
         }
         files.add(span);
         unsynced.add(span);

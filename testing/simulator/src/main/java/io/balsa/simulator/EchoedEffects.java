@@ -7,6 +7,8 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.internal.statemachine.LostTimers;
 import io.balsa.internal.statemachine.WholeEvent;
+import io.balsa.internal.wire.FeedEvent;
+import io.balsa.internal.wire.StoredEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -120,6 +122,7 @@ final class EchoedEffects {
         @Override
         public void publish(String topic, DirectBuffer event, int offset, int length) {
             real.publish(topic, event, offset, length);
+            node.storage().eventFiles().onPublished(StoredEvent.EVENT + FeedEvent.LENGTH + topic.length() + length);
             simulation.observers().onPublish(node, topic, event, offset, length);
             ofFirst = foldEvent(ofFirst, topic, event, offset, length);
             published.add(WholeEvent.copyOf(topic, index, timeMs, event, offset, length));

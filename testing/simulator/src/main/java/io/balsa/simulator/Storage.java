@@ -295,6 +295,11 @@ public final class Storage {
     }
 
     /** @hidden Internal, not part of the API. */
+    public boolean storesEvents() {
+        return snapshots.events() != null;
+    }
+
+    /** @hidden Internal, not part of the API. */
     public void loseSpareSnapshot() {
         snapshots.loseSpare();
     }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /**
  * The indexes whose events each node must have, because it has applied their entries itself, and still has those. A restart or a power cut takes
  * none that its snapshot covers. A node owes nothing from before damage to its files of events, or from before a divergence that may have
- * been decided against it.
+ * been decided against it. Once its disk has refused events, it owes those after its snapshot only in its next life.
  */
 final class ComputedEvents implements NodeObserver {
     private final Map<Integer, Disk> disks = new TreeMap<>();
@@ -44,8 +44,11 @@ final class ComputedEvents implements NodeObserver {
 
     /** The first such index from that one on; {@link Long#MAX_VALUE} for none. */
     long next(Node node, long from) {
-        int next = diskOf(node).indexes.nextSetBit(Math.toIntExact(from));
-        return next < 0 ? Long.MAX_VALUE : next;
+        int next = diskOf(node).indexes.nextSetBit((int) Math.min(from, Integer.MAX_VALUE));
+        boolean awaitsReplay = node.storage().eventFiles().hasRefused()
+                && (node.snapshots().isEmpty()
+                        || next > node.snapshots().getFirst().index());
+        return next < 0 || awaitsReplay ? Long.MAX_VALUE : next;
     }
 
     void afterTurn(Node node) {

@@ -1,7 +1,6 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
-import io.balsa.config.SnapshotConfig;
 import io.balsa.internal.membership.MembershipCodec;
 import io.balsa.simulator.FeedSelection;
 import io.balsa.simulator.Node;
@@ -10,6 +9,7 @@ import io.balsa.simulator.SimEvent;
 import io.balsa.simulator.Simulation;
 import io.balsa.simulator.Step;
 import io.balsa.simulator.StepObserver;
+import io.balsa.simulator.Storage;
 import io.balsa.simulator.check.FeedRecord.Position;
 import io.balsa.simulator.machine.SimHistory;
 import io.balsa.simulator.machine.Sources;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Rule 43: a feed delivers the commands that the state machines were given, each once and in order, and nothing else but the events that a reader asks for.
  * All that a reader gets, also across its checkpoints, is of one history. It is told of a gap
  * only if no member can serve it, and no node purges what a cursor holds, except to remove a hole from its journal.
- * Rule 56: no node skips such entries while its leader can send them. Events live as long as their entries.
+ * Rule 56: no node skips such entries while its leader can send them. Events live until a snapshot covers them, or as long as a cursor holds them.
  *
  * @hidden Internal, not part of the API.
  */
@@ -230,16 +230,13 @@ public final class FeedTruth implements NodeObserver, StepObserver {
         }
     }
 
-    /** A full disk and the limit of a cursor's lag take events before their segment goes, if a snapshot covers them and no cursor holds them. */
+    /** Events that no cursor holds go once a snapshot covers them, before their segment does. A disk without room may take all of them. */
     private long firstKept(Node node) {
-        boolean isLimited = node.storage().reserve().wasEverFull()
-                || (node.options().snapshots() instanceof SnapshotConfig config
-                        && config.maxCursorLagBytes() < Integer.MAX_VALUE);
-        return isLimited
-                ? Math.max(
-                        firstServed(node),
-                        Math.min(firstHeld(node), node.storage().highestSnapshotIndex() + 1))
-                : firstServed(node);
+        Storage disk = node.storage();
+        long covered = disk.reserve().wasEverFull() || disk.eventFiles().hasEverRefused()
+                ? Long.MAX_VALUE
+                : disk.highestSnapshotIndex() + 1;
+        return Math.max(firstServed(node), Math.min(firstHeld(node), covered));
     }
 
     private long firstServed(Node node) {

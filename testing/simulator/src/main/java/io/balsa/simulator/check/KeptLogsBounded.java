@@ -4,12 +4,13 @@ import io.balsa.config.SnapshotConfig;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.Storage;
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.simulator.machine.SimEventFiles;
 import io.balsa.spi.SnapshotHead;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * 62: the log before a node's older snapshot stays within the configured size, and is not kept for a member that falls ever further behind. A
+ * 62: the log before a node's older snapshot, with its events, stays within the configured size, and is not kept for a member that falls ever further behind. A
  * node is judged at each new snapshot, provided that cursors and disputes may hold none of its log.
  */
 final class KeptLogsBounded extends Checker {
@@ -19,6 +20,7 @@ final class KeptLogsBounded extends Checker {
     private final PerHistory<Int2ObjectHashMap<Trend>> trends =
             new PerHistory<>(cluster.histories, _ -> new Int2ObjectHashMap<>());
     private long longestRetainedBytes;
+    private long longestRetainedEvents;
 
     /** The lag of a member since it began to fetch its latest snapshot. */
     private static final class Trend {
@@ -76,6 +78,7 @@ final class KeptLogsBounded extends Checker {
                     kept.getLast().index(),
                     config,
                     disk.content(disk.segments().getFirst()).length);
+            judgeEvents(node, disk.eventFiles(), kept.getLast().index(), config);
         }
     }
 
@@ -131,6 +134,19 @@ final class KeptLogsBounded extends Checker {
                 "keeps %d bytes of log for node %d, which falls ever further behind",
                 keptBytes,
                 losing);
+    }
+
+    /** They do not wait for their segment. A disk that refuses changes may keep them. */
+    private void judgeEvents(NodeView node, SimEventFiles files, long snapshotIndex, SnapshotConfig config) {
+        longestRetainedEvents = Math.max(longestRetainedEvents, files.bytesBetween(snapshotIndex, Long.MAX_VALUE));
+        long keptBytes = files.bytesBetween(0, snapshotIndex);
+        long allowed = longestRetainedEvents + config.maxCatchUpLogBytes() + config.minLogBytes() / 4;
+        require(
+                files.hasRefused() || keptBytes <= allowed,
+                node,
+                "keeps %d bytes of events before its snapshots, more than %d",
+                keptBytes,
+                allowed);
     }
 
     private Int2ObjectHashMap<Trend> trends() {

@@ -3,14 +3,17 @@ package io.balsa.simulator.check;
 import io.balsa.api.Membership;
 import io.balsa.config.RaftConfig;
 import io.balsa.internal.core.Raft;
+import io.balsa.simulator.Divergences;
+import io.balsa.simulator.Node;
 import io.balsa.simulator.frame.SentFrame;
+import io.balsa.simulator.machine.SimEventFiles;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
-/** 22: appends, what is under way to each peer, and what waits for commit stay within their named limits. */
+/** 22: appends, what is under way to each peer, what waits for commit, and the events that wait for the disk stay within their named limits. */
 final class WithinLimits extends Checker {
     WithinLimits(ClusterView cluster) {
         super(cluster);
@@ -123,6 +126,7 @@ final class WithinLimits extends Checker {
     void onTurn(NodeView node) {
         if (node.node() != null) {
             forgetStrangers(node.id(), node.node().membership());
+            requireEventsWritten(node, node.node());
         }
         boolean appended = node.now().lastIndex() > node.before().lastIndex();
         if (appended && node.stayedLeader() && node.node() != null) {
@@ -131,6 +135,35 @@ final class WithinLimits extends Checker {
             long waiting = bytesWaiting(node);
             long most = config.maxUncommittedBytes();
             require(waiting <= most, node, "holds %d uncommitted bytes, limit %d", waiting, most);
+        }
+    }
+
+    /** Events that a disk has refused, or that a diverged state has published, may be dropped instead. */
+    private void requireEventsWritten(NodeView view, Node node) {
+        SimEventFiles files = node.storage().eventFiles();
+        long bytes = files.takeMostUnwritten();
+        if (bytes > 0 && node.options().snapshots() != null && node.storage().storesEvents()) {
+            boolean mayDrop = files.hasRefused()
+                    || node.storage().reserve().wasEverFull()
+                    || cluster.nodes().stream()
+                            .map(NodeView::node)
+                            .filter(Objects::nonNull)
+                            .anyMatch(Divergences::wasMadeToDiverge);
+            count.judgeUnless(mayDrop);
+            long most = node.options().limits().maxFeedEventBytes();
+            require(
+                    mayDrop || bytes <= most,
+                    view,
+                    "holds %d bytes of events that are not written, limit %d",
+                    bytes,
+                    most);
+        }
+    }
+
+    @Override
+    void onRestore(NodeView node, long index) {
+        if (node.node() != null) {
+            node.node().storage().eventFiles().onRestored();
         }
     }
 

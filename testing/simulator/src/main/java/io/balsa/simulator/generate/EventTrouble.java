@@ -13,7 +13,8 @@ import java.util.List;
 
 /**
  * The state machine publishes events, and readers follow them through whatever else the plan has. It adds damage to a minority's files of
- * events, and power cuts right after a snapshot, when a replay can no longer compute what was not synced.
+ * events, and power cuts right after a snapshot, when a replay can no longer compute what was not synced. In half of the plans the events outweigh
+ * their commands, and some inputs publish more than a small memory for events holds.
  */
 final class EventTrouble {
     private static final int MOST_SNAPSHOT_LOG_BYTES = 8_192;
@@ -22,14 +23,21 @@ final class EventTrouble {
 
     private EventTrouble() {}
 
-    /** Not in a plan that demands a certain speed, or in which cursors hold no log. */
+    /** Not in a plan that demands a certain speed. One in which cursors hold no log gets no readers, and has the size of its files judged. */
     static Plan draw(Chance chance, Plan drawn) {
         Parameters parameters = drawn.parameters();
         boolean hasDemands = drawn.actions().stream()
                 .map(Plan.Timed::action)
                 .anyMatch(action -> action instanceof DemandAction && !(action instanceof DemandAction.Stand));
-        if (hasDemands || parameters.hasDefaultLimits() || parameters.get(Parameter.CATCH_UP_BYTES) != 0) {
+        if (hasDemands || parameters.hasDefaultLimits()) {
             return drawn;
+        }
+        if (parameters.get(Parameter.CATCH_UP_BYTES) != 0) {
+            return parameters.get(Parameter.FEED) != 0
+                    ? drawn
+                    : withSweeps(
+                            chance,
+                            drawn.with(parameters.with(Parameter.TOPICS, 1).with(Parameter.FEED_EVENTS, 2)));
         }
         if (parameters.get(Parameter.SNAPSHOT_LOG_BYTES) == 0) {
             parameters = parameters.with(Parameter.SNAPSHOT_LOG_BYTES, 1 + chance.below(MOST_SNAPSHOT_LOG_BYTES));
@@ -45,7 +53,13 @@ final class EventTrouble {
         if (SnapshotTrouble.mayLosePower(plan.parameters(), plan.actions()) && chance.happens(0.5)) {
             cutPowerAfterSnapshots(additions);
         }
-        return additions.addTo(plan);
+        Plan troubled = additions.addTo(plan);
+        return chance.happens(0.5) ? withSweeps(chance, troubled) : troubled;
+    }
+
+    private static Plan withSweeps(Chance chance, Plan plan) {
+        return plan.with(
+                plan.parameters().with(Parameter.SWEEP_EVENTS, 1 + chance.below(Parameter.SWEEP_EVENTS.most())));
     }
 
     private static void damageMinority(Additions additions) {

@@ -31,6 +31,14 @@ public final class SimEventFiles implements EventStore {
     private boolean hasFailedSync;
     private int harms;
 
+    private boolean hasRefused;
+    private boolean hasEverRefused;
+    /** Bytes that the state machine has published, and that no write has taken since. */
+    private long unwritten;
+
+    private long mostUnwritten;
+    private int longestEvent;
+
     /** What happens to the files. */
     public enum Harm {
         DAMAGE_ONE,
@@ -63,7 +71,47 @@ public final class SimEventFiles implements EventStore {
     /** A life begins. */
     void open() {
         hasFailedSync = false;
+        hasRefused = false;
         gone.clear();
+        onRestored();
+    }
+
+    /** The state machine has published an event that takes so many bytes in a file. */
+    public void onPublished(int length) {
+        unwritten += length;
+        longestEvent = Math.max(longestEvent, length);
+        mostUnwritten = Math.max(mostUnwritten, unwritten - longestEvent);
+    }
+
+    /** The events of the earlier state need not be written. */
+    public void onRestored() {
+        unwritten = 0;
+        mostUnwritten = 0;
+    }
+
+    /** The most bytes that have waited for a write since the last call, apart from the longest event. */
+    public long takeMostUnwritten() {
+        long most = mostUnwritten;
+        mostUnwritten = 0;
+        return most;
+    }
+
+    /** Whether a write or a deletion has failed in this life. */
+    public boolean hasRefused() {
+        return hasRefused;
+    }
+
+    /** The same in any life. */
+    public boolean hasEverRefused() {
+        return hasEverRefused;
+    }
+
+    /** Of the files whose last index is in that range. */
+    public long bytesBetween(long after, long upTo) {
+        return files.keySet().stream()
+                .filter(span -> span.lastIndex() > after && span.lastIndex() <= upTo)
+                .mapToLong(Span::length)
+                .sum();
     }
 
     void losePower(PageCache fate) {
@@ -163,12 +211,25 @@ public final class SimEventFiles implements EventStore {
 
     @Override
     public void write(Span span, byte[] events) throws IOException {
-        step.take();
-        if (freeBytes.getAsLong() <= span.length()) {
-            throw new IOException("No space left on device (injected)");
-        }
+        change(() -> {
+            step.take();
+            if (freeBytes.getAsLong() <= span.length()) {
+                throw new IOException("No space left on device (injected)");
+            }
+        });
+        unwritten = Math.max(0, unwritten - span.length());
         gone.remove(span);
         files.put(span, new Content(Arrays.copyOf(events, span.length())));
+    }
+
+    private void change(Step attempt) throws IOException {
+        try {
+            attempt.take();
+        } catch (IOException failure) {
+            hasRefused = true;
+            hasEverRefused = true;
+            throw failure;
+        }
     }
 
     @Override
@@ -192,7 +253,7 @@ public final class SimEventFiles implements EventStore {
 
     @Override
     public void delete(Span span) throws IOException {
-        step.take();
+        change(step);
         gone.remove(span);
         files.remove(span);
     }

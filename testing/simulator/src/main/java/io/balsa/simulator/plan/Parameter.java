@@ -146,6 +146,8 @@ public enum Parameter {
     DEFAULT_LIMITS(0, 0, 1),
     /** The state machine publishes events to so many topics, from which the readers of {@link #FEED_EVENTS} choose. */
     TOPICS(0, 0, 5),
+    /** Every input publishes more events, and now and then one publishes up to so many. Needs topics. */
+    SWEEP_EVENTS(0, 0, 3_000),
     /** Some commands send up to so many more messages to their own session. Needs messages. */
     MESSAGE_BURST(0, 0, 400),
     /** {@code balsa.sessions.max-total-message-bytes}; 0 for the default. */
@@ -190,6 +192,7 @@ public enum Parameter {
         APART.add(FEED);
         APART.add(FEED_EVENTS);
         APART.add(TOPICS);
+        APART.add(SWEEP_EVENTS);
         APART.add(CLIENT_RESTARTS);
         APART.add(STREAMS);
         APART.add(REJECTED_PERCENT);

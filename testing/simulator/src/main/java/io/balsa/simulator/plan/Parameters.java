@@ -238,7 +238,9 @@ public final class Parameters {
         boolean pauses = get(Parameter.SNAPSHOT_PAUSES) != 0;
         boolean isLong = get(Parameter.LONG_OUTPUT) != 0;
         int topics = get(Parameter.TOPICS);
-        StateMachine machine = topics == 0 ? plainStateMachine() : new Publisher(plainStateMachine(), topics);
+        StateMachine machine = topics == 0
+                ? plainStateMachine()
+                : new Publisher(plainStateMachine(), topics, get(Parameter.SWEEP_EVENTS));
         return discards || pauses || isLong || get(Parameter.RESULT_BYTES) != 0
                 ? new LargeState(machine, discards, pauses, isLong)
                 : machine;

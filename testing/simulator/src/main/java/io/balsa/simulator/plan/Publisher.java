@@ -25,6 +25,7 @@ public final class Publisher implements StateMachine {
     public static final List<String> TOPICS = List.of("Aa", "BB", "Aa/ü", "", "t".repeat(300));
 
     private static final int FEW = 3;
+    private static final int SEVERAL = 20;
     private static final int MANY = 300;
     private static final int SHORT_BYTES = 40;
     private static final int LONG_BYTES = 80_000;
@@ -35,9 +36,12 @@ public final class Publisher implements StateMachine {
 
     private final StateMachine machine;
     private final int topics;
+    private final int sweep;
     private @Nullable Effects effects;
 
-    Publisher(StateMachine machine, int topics) {
+    /** @param sweep unless 0, the events outweigh their commands, and the rare input with many has up to so many */
+    Publisher(StateMachine machine, int topics, int sweep) {
+        this.sweep = sweep;
         this.machine = machine;
         this.topics = topics;
     }
@@ -52,7 +56,7 @@ public final class Publisher implements StateMachine {
 
     private void publish(long index, long subject) {
         Chance chance = new Chance(Chance.mix(index) + subject);
-        int count = chance.below(chance.below(RARELY) == 0 ? MANY : FEW);
+        int count = chance.below(chance.below(RARELY) == 0 ? Math.max(MANY, sweep) : sweep == 0 ? FEW : SEVERAL);
         for (int left = count; left > 0; left--) {
             int length = chance.below(chance.below(RARELY * count) == 0 ? LONG_BYTES : SHORT_BYTES);
             Objects.requireNonNull(effects)

@@ -6,6 +6,8 @@ import io.balsa.simulator.Simulation;
 import io.balsa.simulator.check.FeedTruth;
 import io.balsa.simulator.plan.Demand;
 import io.balsa.simulator.plan.LivenessException;
+import io.balsa.spi.EventStore.Place;
+import io.balsa.spi.EventStore.Span;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -75,10 +77,16 @@ final class HeldEvents {
 
     private static BitSet storedOn(Node node) {
         BitSet stored = new BitSet();
-        node.storage()
-                .eventFiles()
-                .safe()
-                .forEach(span -> stored.set(Math.toIntExact(span.firstIndex()), Math.toIntExact(span.lastIndex() + 1)));
+        Place from = Place.before(0);
+        Place to = from;
+        for (Span span : node.storage().eventFiles().safe()) {
+            // An index may be divided among consecutive files.
+            from = to.isBefore(span.from()) ? span.from() : from;
+            to = to.isBefore(span.to()) ? span.to() : to;
+            stored.set(
+                    Math.toIntExact(from.firstWholeIndex()),
+                    Math.toIntExact(Math.max(from.firstWholeIndex(), to.index())));
+        }
         return stored;
     }
 }
