@@ -76,11 +76,7 @@ final class CursorRequests {
             answer(from, Verdict.DONE, replayRecord.get());
         } else if (request.change() == CursorChange.KEEP_EVENTS) {
             return admitKeepEvents(from);
-        } else if (client != null
-                && cursors != null
-                && cursors.has(request.name())
-                && !cursors.namesOf(client).contains(request.name())) {
-            // Also a cursor without a name, which the replicas would give to the first one.
+        } else if (client != null && cursors != null && isForeign(request.name(), cursors, client)) {
             answer(
                     from,
                     request.change() == CursorChange.MOVE ? Verdict.OTHER_OWNER : Verdict.OTHER_NAME,
@@ -92,6 +88,11 @@ final class CursorRequests {
                     cursors);
         }
         return null;
+    }
+
+    /** Also a cursor without a name, which the replicas would give to the first one. */
+    private static boolean isForeign(String name, Cursors cursors, String client) {
+        return cursors.has(name) && !cursors.namesOf(client).contains(name);
     }
 
     /** An entry in the reserves of a full disk names no caller, so the replicas cannot check its right to the cursor. */

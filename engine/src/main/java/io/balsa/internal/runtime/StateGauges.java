@@ -104,6 +104,12 @@ public final class StateGauges {
         String behind = "How far the leader holds back the cluster time, because timers need more time than they get.";
         metrics.add(new Metric(
                 Metric.Kind.GAUGE, "balsa.timers.behind", "seconds", behind, Map.of(), timersBehindMs / 1e3));
+        metrics.addAll(cursorMetrics(nowMs));
+        return metrics;
+    }
+
+    private List<Metric> cursorMetrics(long nowMs) {
+        List<Metric> metrics = new ArrayList<>();
         oldestUnreadMs.forEach((cursor, timeMs) -> metrics.add(new Metric(
                 Metric.Kind.GAUGE,
                 "balsa.cursor.lag",

@@ -36,7 +36,7 @@ public sealed interface DemandAction extends Action {
     record ServeReaders(long hangsAfterMs, long ms) implements DemandAction {
         @Override
         public boolean perform(Stage stage) {
-            return ServedReaders.watch(stage, hangsAfterMs, ms);
+            return ServedReaders.watch(stage.simulation(), stage.slowest(), stage.leader(), hangsAfterMs, ms);
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The readers of {@link DemandAction.ServeReaders}. One in each node reads all topics, and must keep up although that node's disk hangs. An exporter
@@ -61,29 +62,27 @@ final class ServedReaders {
         }
     }
 
-    private ServedReaders(Stage stage, Node leader, long ms) {
-        this.simulation = stage.simulation();
+    private ServedReaders(Simulation simulation, Parameters parameters, Node leader, long ms) {
+        this.simulation = simulation;
         this.leader = leader;
         this.chance = new Chance(simulation.nowNs() + leader.lastIndex());
-        this.endNs = simulation.nowNs() + ms * Stage.MS;
-        this.lagNs = TOLERATED_LAG * stage.slowest().ns(Parameter.ELECTION_MS);
+        this.endNs = simulation.nowNs() + Duration.ofMillis(ms).toNanos();
+        this.lagNs = TOLERATED_LAG * parameters.ns(Parameter.ELECTION_MS);
     }
 
-    /** @return false without a leader */
-    static boolean watch(Stage stage, long hangsAfterMs, long ms) {
-        Node leader = stage.leader();
-        if (leader == null || !stage.simulation().nodes().stream().allMatch(Node::isUp)) {
+    /** @return false unless all nodes are up, and one leads */
+    static boolean watch(
+            Simulation simulation, Parameters parameters, @Nullable Node leader, long hangsAfterMs, long ms) {
+        if (leader == null || !simulation.nodes().stream().allMatch(Node::isUp)) {
             return false;
         }
-        stage.simulation().nodes().stream()
-                .filter(node ->
-                        !node.equals(leader) && stage.simulation().nodes().size() > 2)
+        simulation.nodes().stream()
+                .filter(node -> !node.equals(leader) && simulation.nodes().size() > 2)
                 .findFirst()
-                .ifPresent(follower -> stage.simulation()
-                        .in(
-                                Duration.ofMillis(hangsAfterMs),
-                                () -> follower.storage().stall(Duration.ofMillis(ms - hangsAfterMs))));
-        new ServedReaders(stage, leader, ms).begin(stage.slowest().get(Parameter.IDENTITIES) != 0);
+                .ifPresent(follower -> simulation.in(
+                        Duration.ofMillis(hangsAfterMs),
+                        () -> follower.storage().stall(Duration.ofMillis(ms - hangsAfterMs))));
+        new ServedReaders(simulation, parameters, leader, ms).begin(parameters.get(Parameter.IDENTITIES) != 0);
         return true;
     }
 
