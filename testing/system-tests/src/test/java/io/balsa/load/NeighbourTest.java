@@ -106,7 +106,6 @@ class NeighbourTest {
                 isOnHosts ? CappedCluster.ofHosts(3, "", "-Xmx512m") : CappedCluster.ofNodes(3, "", "-Xmx512m");
         RaftClient light = cluster.client();
         RaftClient heavy = cluster.client();
-        byte[] costly = CostlyService.call(Duration.ofMillis(costMs), 8);
         heavy.submit(FREE).join().asLong();
         warmUp(light);
         long before = light.submit(FREE).join().asLong();
@@ -124,15 +123,7 @@ class NeighbourTest {
                 cluster.member(leader).kill();
                 killed = leader;
             }
-            List<CompletableFuture<Ended>> calls = lightCalls.computeIfAbsent(phase, _ -> new ArrayList<>());
-            long startNs = System.nanoTime();
-            for (int i = 1; i <= 2 * SECONDS * 1_000; i++) {
-                LockSupport.parkNanos(startNs + i * SECOND_NS / 1_000 - System.nanoTime());
-                calls.add(call(light, FREE, true));
-                if (i % (costMs / 3) == 0) {
-                    heavyCalls.add(call(heavy, costly, true));
-                }
-            }
+            lightCalls.put(phase, offer(light, heavy, costMs, heavyCalls));
         }
         List<Ended> all =
                 new ArrayList<>(heavyCalls.stream().map(CompletableFuture::join).toList());
@@ -147,6 +138,22 @@ class NeighbourTest {
 
         assertOutcomesAgree(light.submit(FREE).join().asLong() - 1 - before, all.stream());
         assertThat(cluster.ended()).containsExactly(killed);
+    }
+
+    /** @return the calls of the light client */
+    private static List<CompletableFuture<Ended>> offer(
+            RaftClient light, RaftClient heavy, int costMs, List<CompletableFuture<Ended>> heavyCalls) {
+        byte[] costly = CostlyService.call(Duration.ofMillis(costMs), 8);
+        List<CompletableFuture<Ended>> calls = new ArrayList<>();
+        long startNs = System.nanoTime();
+        for (int i = 1; i <= 2 * SECONDS * 1_000; i++) {
+            LockSupport.parkNanos(startNs + i * SECOND_NS / 1_000 - System.nanoTime());
+            calls.add(call(light, FREE, true));
+            if (i % (costMs / 3) == 0) {
+                heavyCalls.add(call(heavy, costly, true));
+            }
+        }
+        return calls;
     }
 
     /** In a JVM that is still compiling, no command is light. */

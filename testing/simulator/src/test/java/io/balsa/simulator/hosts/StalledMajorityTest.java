@@ -50,12 +50,13 @@ class StalledMajorityTest {
                 .containsExactly(Reason.DEADLINE);
     }
 
+    /** The burst has more calls than a leader takes on trust in a long round. */
     @ParameterizedTest
     @ValueSource(strings = {"plain", "reads"})
     void callsInTheSlowStartThatWaitForPausedFollowersAreNotBusy(String calls) {
         String plan = "submit-ms=600; 2s offer-load at=remote callers=50 calls=" + calls
                 + " bytes=32 perSecond=20 ms=1000; 4s pause node=2 ms=900; 4s pause node=3 ms=900;"
-                + " 4.05s offer-burst at=remote callers=50 calls=" + calls + " count=50 refillMs=0";
+                + " 4.05s offer-burst at=remote callers=50 calls=" + calls + " count=150 refillMs=0";
 
         assertThat(refusals(plan)).doesNotContain(Reason.BUSY).contains(Reason.DEADLINE);
     }
