@@ -27,16 +27,16 @@ class StatusProbeTest {
 
     @Test
     void aNodeOfTheLastReleaseIsHeard() {
-        assertThat(ask(18).info()).isEqualTo(new NodeInfo(Map.of("node_id", "2")));
+        assertThat(ask(19).info()).isEqualTo(new NodeInfo(Map.of("node_id", "2")));
     }
 
     @Test
     void aNodeThatIsTooOldIsRefusedWithBothVersions() {
-        Inquiry inquiry = ask(17);
+        Inquiry inquiry = ask(18);
 
         assertThat(inquiry.outcome()).isEqualTo(Inquiry.Outcome.REFUSED);
         assertThat(inquiry.refusal())
-                .contains("wire version 17, and this release has " + MessageHeaderEncoder.SCHEMA_VERSION);
+                .contains("wire version 18, and this release has " + MessageHeaderEncoder.SCHEMA_VERSION);
     }
 
     @Test
@@ -44,11 +44,11 @@ class StatusProbeTest {
         try (RaftHostClient client = RaftHostClient.start(RaftClient.builder(List.of("node:1"))
                 .cluster("app")
                 .closeTimeout(Duration.ofMillis(1))
-                .transport(() -> new Node(17)))) {
+                .transport(() -> new Node(18)))) {
             HostSurvey survey = new HostSurvey(client, List.of("node:1"));
 
             assertThat(survey.take(Duration.ofMinutes(1))).isNull();
-            assertThat(survey.refusals().get("node:1")).contains("wire version 17");
+            assertThat(survey.refusals().get("node:1")).contains("wire version 18");
 
             CatalogueView catalogue =
                     new CatalogueView(0, 1, List.of(new Member(2, "node:1", 0)), 0, List.of(), Map.of());
@@ -56,7 +56,7 @@ class StatusProbeTest {
                             .hosts()
                             .getFirst()
                             .note())
-                    .contains("wire version 17");
+                    .contains("wire version 18");
         }
     }
 
