@@ -460,7 +460,7 @@
         <field name="timeMs" id="12" type="int64" sinceVersion="10" description="Of the entry before nextIndex; 0: not known"/>
         <field name="mode" id="13" type="FeedMode" sinceVersion="12" description="Echoed"/>
         <field name="isDisputed" id="14" type="BooleanType" sinceVersion="14" description="The state of the member differs from another's, and no majority has decided"/>
-        <field name="fromEvents" id="15" type="int32" sinceVersion="20" description="Echoed"/>
+        <field name="fromEvents" id="15" type="int32" sinceVersion="20" description="Echoed. Null: the page begins with the first event of its index"/>
         <field name="nextEvents" id="16" type="int32" sinceVersion="20" description="fromEvents of the next request. If it is not 0, nextIndex is fromIndex, and term and timeMs are of that entry"/>
         <field name="outputIndex" id="17" type="int64" sinceVersion="20" description="Of the last command or event that the sender knows of, whether the reader gets it or not; 0: none"/>
         <data name="bytes" id="11" type="varDataEncoding"/>

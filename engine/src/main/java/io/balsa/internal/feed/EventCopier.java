@@ -116,8 +116,6 @@ final class EventCopier {
         if (!frame.isValid(fetch.length(), new Checksum())) {
             return null;
         }
-        byte[] bytes = new byte[frame.length()];
-        frame.buffer().getBytes(frame.offset(), bytes);
-        return EventBlock.of(bytes, from, to);
+        return EventBlock.of(fetch.storedEvents(), from, to);
     }
 }

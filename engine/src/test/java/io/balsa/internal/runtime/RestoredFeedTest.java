@@ -72,6 +72,24 @@ class RestoredFeedTest {
     }
 
     @Test
+    void theExporterOfAQuietTopicResumesAlthoughItsCursorIsAhead() throws IOException {
+        cluster.publish(2);
+        Reader first = cluster.new Reader(cluster.local().tail("x").topics(Publisher.EVEN));
+        first.topics();
+        Checkpoint stored = first.checkpoints.getLast();
+        cluster.publish(1, 1);
+        first.topics();
+        cluster.secured.await(first.feed.commit());
+        first.feed.close();
+        restoreAll(directory());
+        long index = cluster.publish(2).getFirst();
+
+        Reader next = cluster.new Reader(cluster.local().tail("x", stored).topics(Publisher.EVEN));
+
+        assertThat(next.topics()).containsExactly(Publisher.EVEN + " 2 at " + index);
+    }
+
+    @Test
     void everyCheckpointUpToThePointResumesExactly() throws IOException {
         cluster.publish(3, 2);
         cluster.publish(4);

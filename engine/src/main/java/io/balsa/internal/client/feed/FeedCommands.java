@@ -79,7 +79,7 @@ final class FeedCommands implements Command {
         page = answer.page();
         end = length;
         endIndex = answer.next;
-        earlierEvents = answer.fromEvents > 0 && eventIndex == answer.from ? lastEventNumber : 0;
+        earlierEvents = answer.fromEvents > 0 && !answer.hasWholeIndex && eventIndex == answer.from ? lastEventNumber : 0;
         eventIndex = earlierEvents > 0 ? eventIndex : 0;
         return true;
     }

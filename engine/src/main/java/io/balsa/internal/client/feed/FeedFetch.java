@@ -1,5 +1,7 @@
 package io.balsa.internal.client.feed;
 
+import io.balsa.internal.wire.StoredEvent;
+import io.balsa.spi.EntryFrame;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.FeedMode;
 import io.balsa.codec.FeedPageDecoder;
@@ -74,6 +76,8 @@ public final class FeedFetch {
     public long next;
     /** {@link #fromEvents} of the next request. If it is not 0, the page has only events of its first index. */
     public int nextEvents;
+    /** Whether it begins with the first event of its index, whatever was asked, as the pages of 0.10.0 do. */
+    boolean hasWholeIndex;
     /** Of the entry that {@link #previousIndex} of the next request names, or of the snapshot. */
     public long term;
     /** Of that entry; 0 if it is not known. */
@@ -117,6 +121,7 @@ public final class FeedFetch {
         status = FeedStatus.NULL_VAL;
         next = from;
         nextEvents = fromEvents;
+        hasWholeIndex = false;
         term = 0;
         timeMs = 0;
         history = 0;
@@ -188,6 +193,7 @@ public final class FeedFetch {
         status = other.status;
         next = other.next;
         nextEvents = other.nextEvents;
+        hasWholeIndex = other.hasWholeIndex;
         term = other.term;
         timeMs = other.timeMs;
         history = other.history;
@@ -216,6 +222,19 @@ public final class FeedFetch {
 
     public int length() {
         return length;
+    }
+
+    /** A copy of the events after the place that was asked for, from a page of the mode {@code STORED_EVENTS} with a valid frame. */
+    public byte[] storedEvents() {
+        EntryFrame frame = new EntryFrame().wrap(page, 0);
+        int at = frame.offset();
+        int end = at + frame.length();
+        while (StoredEvent.after(page, at, end) > 0 && StoredEvent.index(page, at) == from && StoredEvent.number(page, at) <= fromEvents) {
+            at = StoredEvent.after(page, at, end);
+        }
+        byte[] events = new byte[end - at];
+        page.getBytes(at, events);
+        return events;
     }
 
     /** Makes the page longer. @return where the new bytes go */
@@ -335,7 +354,7 @@ public final class FeedFetch {
                 .pageOffset(offset)
                 .status(status)
                 .isDisputed(isDisputed ? BooleanType.TRUE : BooleanType.FALSE)
-                .fromEvents(fromEvents)
+                .fromEvents(hasWholeIndex ? FeedPageEncoder.fromEventsNullValue() : fromEvents)
                 .nextEvents(nextEvents)
                 .outputIndex(outputIndex)
                 .putBytes(page, offset, count);
@@ -351,6 +370,7 @@ public final class FeedFetch {
             status = part.status();
             next = part.nextIndex();
             nextEvents = Math.max(0, part.nextEvents());
+            hasWholeIndex = part.fromEvents() < 0;
             term = part.term();
             timeMs = Math.max(0, part.timeMs());
             history = part.historyId();
@@ -378,9 +398,7 @@ public final class FeedFetch {
     }
 
     private boolean answersRequest(FeedPageDecoder part) {
-        // A member of 0.10.0 begins with the whole index. Events with numbers can be skipped by the reader.
-        int echoed = part.fromEvents() >= 0 ? part.fromEvents() : FeedModes.hasStoredEvents(mode) ? fromEvents : 0;
-        if (FeedModes.of(part.modeRaw()) != mode || echoed != fromEvents) {
+        if (FeedModes.of(part.modeRaw()) != mode || (part.fromEvents() >= 0 && part.fromEvents() != fromEvents)) {
             return false;
         }
         int code = part.statusRaw();

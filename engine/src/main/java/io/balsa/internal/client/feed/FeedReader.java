@@ -153,9 +153,8 @@ final class FeedReader implements CommandFeed, LogFeed {
 
     @Override
     public int pollBlocks(BlockHandler handler, Duration timeout) {
-        EntryHandler ofPage = frame -> {
-            byte[] events = new byte[frame.length()];
-            frame.buffer().getBytes(frame.offset(), events);
+        EntryHandler ofPage = _ -> {
+            byte[] events = delivering.storedEvents();
             Place from = new Place(delivering.from, delivering.fromEvents);
             handler.onBlock(new Span(from, new Place(pageEnd.index, pageEnd.events), events.length), events);
             handled.set(pageEnd);
@@ -414,8 +413,8 @@ final class FeedReader implements CommandFeed, LogFeed {
         if (!isAfterLast || quiet.selection() != selection()) {
             reopen(named, named.from);
         } else if (position.index < cursorIndex) {
-            position.set(cursorIndex, 0, 0);
-            pageEnd.set(position);
+            // The leader has compared the checkpoint with its log, which may be a restored one.
+            beginAt(Checkpoint.of(cursorIndex));
         }
     }
 
