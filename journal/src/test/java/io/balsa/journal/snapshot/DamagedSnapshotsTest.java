@@ -158,7 +158,7 @@ class DamagedSnapshotsTest {
     @Test
     void contentInAnUnknownSectionIsRefused() throws IOException {
         write(100);
-        for (int section : new int[] {6, 9}) {
+        for (int section : new int[] {SnapshotFormat.HELD + 1, 9}) {
             ByteBuffer block = ByteBuffer.allocate(BLOCK).order(ByteOrder.LITTLE_ENDIAN);
             block.put(0, intact, stateStart, SnapshotFormat.BLOCK_HEADER + 100);
             int previous =

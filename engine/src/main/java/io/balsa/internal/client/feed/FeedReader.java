@@ -413,8 +413,10 @@ final class FeedReader implements CommandFeed, LogFeed {
         if (!isAfterLast || quiet.selection() != selection()) {
             reopen(named, named.from);
         } else if (position.index < cursorIndex) {
+            position.set(cursorIndex, 0, 0);
+            pageEnd.set(position);
             // The leader has compared the checkpoint with its log, which may be a restored one.
-            beginAt(Checkpoint.of(cursorIndex));
+            history = 0;
         }
     }
 
