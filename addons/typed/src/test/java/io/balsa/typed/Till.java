@@ -17,7 +17,7 @@ class Till<E> extends TypedStateMachine<Long, String, Long, Long> {
     static final Protocol<Long, String, Long> BINARY = Protocol.binary(Long.class, String.class, Long.class);
     static final Protocol<Long, String, Long> JSON = Protocol.of(Long.class, String.class, Long.class);
 
-    final EventType<E> type;
+    final transient EventType<E> type;
     private final LongFunction<List<E>> events;
 
     sealed interface First {
