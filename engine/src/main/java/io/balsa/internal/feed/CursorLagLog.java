@@ -41,8 +41,10 @@ public final class CursorLagLog {
     public static String describe(String cursor, int percent, String group) {
         String state = percent < 100
                 ? " has used " + percent
-                        + " % of balsa.snapshots.max-cursor-lag, beyond which its reader loses commands and events: let it catch up"
-                : " is more than balsa.snapshots.max-cursor-lag behind, so what it has not read is purged: move its reader across the gap";
+                        + " % of balsa.snapshots.max-cursor-lag, beyond which its reader loses commands and events:"
+                        + " let it catch up"
+                : " is more than balsa.snapshots.max-cursor-lag behind, so what it has not read is purged: move its"
+                        + " reader across the gap";
         return "the cursor " + cursor + state + ", or run balsa cursor delete " + cursor + " --config FILE"
                 + (group.isEmpty() ? "" : " --group " + group);
     }

@@ -229,9 +229,10 @@ final class HistoryNotices {
                             + " has stopped, because it began the history " + HistoryId.text(history.id())
                             + " with an empty directory, and node " + sender + " of the history " + HistoryId.text(id)
                             + " lists it as a member. The data directory is kept: balsa replay reads its commands. To"
-                            + " rejoin that cluster, move the directory away, list its members in balsa.cluster.members,"
-                            + " and readmit this node. If that cluster is the obsolete one, stop its nodes, and run balsa"
-                            + " recover --resume here. See \"Two clusters with the same name\" in docs/recovery.md",
+                            + " rejoin that cluster, move the directory away, list its members in"
+                            + " balsa.cluster.members, and readmit this node. If that cluster is the obsolete one,"
+                            + " stop its nodes, and run balsa recover --resume here. See \"Two clusters with the same"
+                            + " name\" in docs/recovery.md",
                     name);
             stop.keepIn(journal);
             other = null;

@@ -120,7 +120,8 @@ public final class StateGauges {
         Map<String, Integer> percents = new TreeMap<>();
         lags.forEach(lag -> percents.merge(lag.cursor, lag.percent, Math::max));
         String used =
-                "Share of balsa.snapshots.max-cursor-lag that lies behind the cursor. At 1, what it has not read is purged.";
+                "Share of balsa.snapshots.max-cursor-lag that lies behind the cursor. At 1, what it has not read is"
+                        + " purged.";
         percents.forEach((cursor, percent) -> metrics.add(new Metric(
                 Metric.Kind.GAUGE, "balsa.cursor.lag.ratio", "", used, Map.of("cursor", cursor), percent / 100.0)));
         return metrics;

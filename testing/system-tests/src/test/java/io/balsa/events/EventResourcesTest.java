@@ -79,9 +79,9 @@ class EventResourcesTest {
     @Test
     void theGroupsOfAHostShareOneBudget() throws Exception {
         String settings = """
-                balsa.host.retained-bytes = 128MiB
-                balsa.journal.segment-size = 16MiB
-                """;
+            balsa.host.retained-bytes = 128MiB
+            balsa.journal.segment-size = 16MiB
+            """;
         EventCluster cluster =
                 new EventCluster(true, settings).onDisks(2 * DISK_MIB).start();
         List<RaftClient> groups = IntStream.range(0, 100)

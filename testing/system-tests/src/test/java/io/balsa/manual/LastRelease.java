@@ -24,11 +24,11 @@ final class LastRelease {
         for (String file : manual.files("", ".java")) {
             // The one edit, which is a step in the changelog: a test of the order book calls a constructor that is
             // gone.
-            sources.add(
-                    manual.read(file)
-                            .replace(
-                                    "new SessionConfig(10_000_000_000L, 1024, 1 << 20, 64 << 20",
-                                    "new SessionConfig(10_000_000_000L, 1024, 1 << 20, 64 << 20, SessionConfig.Messages.DEFAULT, 0"));
+            sources.add(manual.read(file)
+                    .replace(
+                            "new SessionConfig(10_000_000_000L, 1024, 1 << 20, 64 << 20",
+                            "new SessionConfig(10_000_000_000L, 1024, 1 << 20, 64 << 20,"
+                                    + " SessionConfig.Messages.DEFAULT, 0"));
         }
         return sources;
     }

@@ -21,7 +21,7 @@ class ManualTest {
 
     private static final Pattern FILE = Pattern.compile(
             "(docs|architecture|engine|journal|transport-aeron|simulator|typed|admin|cli|system-tests|visualizer|redis|server|examples|benchmarks)/[\\w./-]+"
-                    + "|[a-z][\\w./-]*\\.(md|conf|xml|args|java|tla)");
+                + "|[a-z][\\w./-]*\\.(md|conf|xml|args|java|tla)");
     private static final Pattern PAGE_PATH = Pattern.compile("(docs|architecture)/[\\w/-]+\\.md(#[\\w-]+)?");
     private static final Pattern CODE = Pattern.compile("([a-z]\\w*\\.)*[A-Z][A-Z0-9]*[a-z]\\w*([.#]\\w+)*");
     private static final Pattern PACKAGE = Pattern.compile("(io\\.balsa|internal(?=\\.))(\\.[a-z]\\w*)*");

@@ -267,7 +267,8 @@ public final class FeedCalls {
                         + " without an index";
             case UNCONFIRMED -> "the leader no longer has the log at that position, from before a recovery or restore";
             case TOO_MANY ->
-                "there are as many as balsa.limits.max-clients allows, or the 16 for a name that is not in balsa.security.feed-readers; delete one, or raise the limit";
+                "there are as many as balsa.limits.max-clients allows, or the 16 for a name that is not in"
+                        + " balsa.security.feed-readers; delete one, or raise the limit";
             default -> "a member runs a release without " + feature + "; upgrade it first";
         };
         String message = failure(request) + why;

@@ -79,7 +79,8 @@ final class FeedCommands implements Command {
         page = answer.page();
         end = length;
         endIndex = answer.next;
-        earlierEvents = answer.fromEvents > 0 && !answer.hasWholeIndex && eventIndex == answer.from ? lastEventNumber : 0;
+        earlierEvents =
+                answer.fromEvents > 0 && !answer.hasWholeIndex && eventIndex == answer.from ? lastEventNumber : 0;
         eventIndex = earlierEvents > 0 ? eventIndex : 0;
         return true;
     }
@@ -227,7 +228,8 @@ final class FeedCommands implements Command {
     static void requireShown(boolean isShown) {
         if (!isShown) {
             throw new IllegalStateException(
-                    "a command or event of a feed is valid only inside the handler that got it; decode or copy it there");
+                    "a command or event of a feed is valid only inside the handler that got it; decode or copy it"
+                            + " there");
         }
     }
 

@@ -35,7 +35,8 @@ final class FeedFailures {
                                 + " recovery; give each reader a cursor of its own");
             case BUSY ->
                 new FeedException(
-                        "this client has as many readers at its member as balsa.limits.max-clients allows; close feeds, or read several topics with one");
+                        "this client has as many readers at its member as balsa.limits.max-clients allows; close"
+                                + " feeds, or read several topics with one");
             default -> new FeedException("the member has answered with the unexpected status " + answer.status);
         };
     }

@@ -1,7 +1,5 @@
 package io.balsa.internal.client.feed;
 
-import io.balsa.internal.wire.StoredEvent;
-import io.balsa.spi.EntryFrame;
 import io.balsa.codec.BooleanType;
 import io.balsa.codec.FeedMode;
 import io.balsa.codec.FeedPageDecoder;
@@ -11,7 +9,9 @@ import io.balsa.codec.FeedRequestEncoder;
 import io.balsa.codec.FeedStatus;
 import io.balsa.internal.membership.HistoryId;
 import io.balsa.internal.wire.FeedModes;
+import io.balsa.internal.wire.StoredEvent;
 import io.balsa.internal.wire.Topics;
+import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Plausible;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
@@ -229,7 +229,9 @@ public final class FeedFetch {
         EntryFrame frame = new EntryFrame().wrap(page, 0);
         int at = frame.offset();
         int end = at + frame.length();
-        while (StoredEvent.after(page, at, end) > 0 && StoredEvent.index(page, at) == from && StoredEvent.number(page, at) <= fromEvents) {
+        while (StoredEvent.after(page, at, end) > 0
+                && StoredEvent.index(page, at) == from
+                && StoredEvent.number(page, at) <= fromEvents) {
             at = StoredEvent.after(page, at, end);
         }
         byte[] events = new byte[end - at];

@@ -31,7 +31,10 @@ class FeedFetchTest {
     private static FeedFetch wholeIndex(FeedMode mode) {
         UnsafeBuffer events = new UnsafeBuffer(new byte[5 * EVENT_LENGTH]);
         for (int number = 1; number <= 5; number++) {
-            new NewEvent().at(7, number, 0).published(new byte[4], new UnsafeBuffer()).write(events, (number - 1) * EVENT_LENGTH);
+            new NewEvent()
+                    .at(7, number, 0)
+                    .published(new byte[4], new UnsafeBuffer())
+                    .write(events, (number - 1) * EVENT_LENGTH);
         }
         FeedFetch page = request(mode, 0);
         int at = page.reserve(EntryFrame.frameLength(events.capacity()));
@@ -63,13 +66,16 @@ class FeedFetchTest {
         FeedFetch reader = request(FeedMode.EVENTS, 3);
 
         assertThat(relayed.readPart(sent(wholeIndex(FeedMode.EVENTS), 19))).isTrue();
-        assertThat(reader.readPart(sent(relayed, FeedPageDecoder.SCHEMA_VERSION))).isTrue();
+        assertThat(reader.readPart(sent(relayed, FeedPageDecoder.SCHEMA_VERSION)))
+                .isTrue();
 
         assertThat(reader.hasWholeIndex).isTrue();
     }
 
     @Test
     void anAnswerOfThisReleaseForAnotherPlaceIsIgnored() {
-        assertThat(request(FeedMode.EVENTS, 3).readPart(sent(wholeIndex(FeedMode.EVENTS), FeedPageDecoder.SCHEMA_VERSION))).isFalse();
+        assertThat(request(FeedMode.EVENTS, 3)
+                        .readPart(sent(wholeIndex(FeedMode.EVENTS), FeedPageDecoder.SCHEMA_VERSION)))
+                .isFalse();
     }
 }

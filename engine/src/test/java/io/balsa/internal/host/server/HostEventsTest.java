@@ -49,9 +49,9 @@ class HostEventsTest {
     @Test
     void theirFilesStayWithinTheBudgetOfTheJournal() {
         start("""
-                balsa.limits.max-feed-event-bytes = 256KiB
-                balsa.host { retained-bytes = 2MiB, snapshot-bytes = 16KiB }
-                """);
+            balsa.limits.max-feed-event-bytes = 256KiB
+            balsa.host { retained-bytes = 2MiB, snapshot-bytes = 16KiB }
+            """);
 
         for (int round = 1; round <= 100; round++) {
             publishInEachGroup();

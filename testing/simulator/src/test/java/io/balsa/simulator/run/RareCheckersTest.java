@@ -76,8 +76,9 @@ class RareCheckersTest {
     @Test
     void readersBesideAHungDisk() {
         assertJudged(
-                "seed=1 safety-ms=5500 election-ms=200 window-messages=2 think-ms=200 sessions=1 snapshot-log-bytes=10000000 topics=2 feed=1 feed-events=1;"
-                        + " 2s serve-readers hangsAfterMs=0 ms=3000",
+                "seed=1 safety-ms=5500 election-ms=200 window-messages=2 think-ms=200 sessions=1"
+                        + " snapshot-log-bytes=10000000 topics=2 feed=1 feed-events=1; 2s serve-readers hangsAfterMs=0"
+                        + " ms=3000",
                 "readers-served");
     }
 

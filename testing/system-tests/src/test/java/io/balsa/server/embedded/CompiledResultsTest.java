@@ -67,9 +67,9 @@ class CompiledResultsTest {
     private String run(List<String> flags, String what) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("node.conf"), """
-            balsa.cluster { name = test, members = [{ id = 1, address = "127.0.0.1:%d" }] }
-            balsa { node.id = 1, journal.directory = "%s" }
-            """.formatted(FreePorts.udp(1).getFirst(), folder.resolve("data")));
+                    balsa.cluster { name = test, members = [{ id = 1, address = "127.0.0.1:%d" }] }
+                    balsa { node.id = 1, journal.directory = "%s" }
+                    """.formatted(FreePorts.udp(1).getFirst(), folder.resolve("data")));
         return Program.plainJava(flags, SECOND_COMPILER, Quoting.class.getName(), what, file, folder.resolve("data"))
                 .run(0);
     }

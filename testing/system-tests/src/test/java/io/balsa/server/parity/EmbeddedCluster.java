@@ -144,15 +144,15 @@ final class EmbeddedCluster implements AutoCloseable {
             Files.writeString(
                     file(id),
                     """
-                balsa.cluster { name = parity, members = [ %s ] }
-                balsa.node.id = %d
-                balsa.journal.directory = "%s"
-                balsa.snapshots.min-free-space = 0
-                balsa.limits.submit-timeout = 60s
-                balsa.raft.priority-transfer-delay = 0s
-                balsa.host.sleep-after = 10ms
-                balsa.server.port = 0
-                """.formatted(members, id, directory(id))
+                    balsa.cluster { name = parity, members = [ %s ] }
+                    balsa.node.id = %d
+                    balsa.journal.directory = "%s"
+                    balsa.snapshots.min-free-space = 0
+                    balsa.limits.submit-timeout = 60s
+                    balsa.raft.priority-transfer-delay = 0s
+                    balsa.host.sleep-after = 10ms
+                    balsa.server.port = 0
+                    """.formatted(members, id, directory(id))
                             + (size == 1 ? "balsa.raft.bootstrap-wait = 0s\n" : "")
                             + settings);
         }
