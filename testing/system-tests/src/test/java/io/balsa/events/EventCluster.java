@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 
 /** Three processes of a {@link PublishingService} with heaps of 256 MiB. They and their clients end with the test. */
@@ -140,20 +141,25 @@ final class EventCluster {
 
     /** Reads the events from 1 to that number, and fails unless they come once and in order. */
     static void assertDelivers(CommandFeed source, long count) {
-        long[] last = {0};
-        try (CommandFeed feed = source.topics(PublishingService.TOPIC)) {
-            while (last[0] < count) {
-                int delivered = feed.pollTopics(
-                        event -> {
-                            if (event.buffer().getLong(event.offset()) != ++last[0]) {
-                                throw new AssertionError("event " + last[0] + " is not the next");
-                            }
-                        },
-                        TIMEOUT);
-                assertThat(delivered).as("events after number %d", last[0]).isPositive();
-            }
+        try (CommandFeed feed = source) {
+            read(feed, new MutableLong(), count);
         }
-        assertThat(last[0]).isEqualTo(count);
+    }
+
+    /** The same from the event after {@code last}, which counts on. */
+    static void read(CommandFeed feed, MutableLong last, long count) {
+        feed.topics(PublishingService.TOPIC);
+        while (last.get() < count) {
+            int delivered = feed.pollTopics(
+                    event -> {
+                        if (event.buffer().getLong(event.offset()) != last.incrementAndGet()) {
+                            throw new AssertionError("event " + last + " is not the next");
+                        }
+                    },
+                    TIMEOUT);
+            assertThat(delivered).as("events after number %s", last).isPositive();
+        }
+        assertThat(last.get()).isEqualTo(count);
     }
 
     /** Opens a cursor at the beginning, and never commits it. */

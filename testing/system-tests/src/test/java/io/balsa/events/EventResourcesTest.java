@@ -80,7 +80,7 @@ class EventResourcesTest {
     void theGroupsOfAHostShareOneBudget() throws Exception {
         String settings = """
             balsa.host.retained-bytes = 128MiB
-            balsa.journal.segment-size = 16MiB
+            balsa.journal.segment-size = 32MiB
             """;
         EventCluster cluster =
                 new EventCluster(true, settings).onDisks(2 * DISK_MIB).start();

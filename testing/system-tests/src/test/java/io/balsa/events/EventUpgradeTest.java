@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.RaftClient;
+import io.balsa.api.CommandFeed;
 import io.balsa.api.Outcome;
 import io.balsa.harness.Program;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.agrona.collections.MutableLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,11 +51,32 @@ class EventUpgradeTest {
         long events = published(client);
         assertThat(events).isGreaterThanOrEqualTo(applied);
         if (hasCursor) {
-            assertDelivers(client.tail("away"), events);
+            readThroughRestart(cluster, client, events);
             client.deleteCursor("away", TIMEOUT).join();
         }
         EventCluster.awaitWrite(client);
         cluster.assertAllRun();
+    }
+
+    /** 0.10.0 may have applied more than the disk and the reserve take. Once the reader has made room, a replay computes those events again. */
+    private static void readThroughRestart(EventCluster cluster, RaftClient client, long events)
+            throws InterruptedException {
+        MutableLong last = new MutableLong();
+        try (CommandFeed feed = client.tail("away")) {
+            try {
+                EventCluster.read(feed, last, events);
+            } catch (CommandFeed.GapException gap) {
+                assertThat(gap).hasMessageContaining("restart");
+            }
+            feed.commit().join();
+        }
+        for (Path directory : cluster.directories()) {
+            await().atMost(TIMEOUT).until(() -> directory.toFile().getUsableSpace() > 32 << 20);
+        }
+        cluster.start();
+        try (CommandFeed feed = client.tail("away")) {
+            EventCluster.read(feed, last, events);
+        }
     }
 
     @Test

@@ -67,7 +67,8 @@ final class FeedFailures {
                 "the events from index " + position + " to " + (answer.next - 1)
                         + " are not all known: no member has them any more, usually because no cursor held them"
                         + " when the log was compacted; " + restore
-                        + ", or continue at index " + answer.next,
+                        + ", or continue at index " + answer.next
+                        + ". But if the members log that their disks have not taken them, make room and restart one",
                 answer.next,
                 answer.snapshotIndex);
     }
