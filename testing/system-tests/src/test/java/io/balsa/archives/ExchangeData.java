@@ -32,6 +32,7 @@ final class ExchangeData extends Dataset implements ExchangeTypes {
     private static final int REFS = 800;
     private static final int NEWEST_EVENTS = 300;
     private static final String CURSOR = "trades";
+    private static final long CURSOR_IN_BACKUP = 627;
     private static final Ref DEE = new Ref("dee", 1);
     private static final Ref EVE = new Ref("eve", 1);
     private static final Level OFFER_OF_EVE = new Level(Side.SELL, 60, 4);
@@ -161,8 +162,11 @@ final class ExchangeData extends Dataset implements ExchangeTypes {
     @Override
     void checkHistory(Cluster cluster, boolean isWritten) throws Exception {
         if (isRestored) {
+            // The archive's README dates from before restores kept the cursors.
             Expect.equal(
-                    "the cursors", Map.of(), cluster.node(1).cursors(TIMEOUT).join());
+                    "the cursors",
+                    Map.of(CURSOR, CURSOR_IN_BACKUP),
+                    cluster.node(1).cursors(TIMEOUT).join());
             return;
         }
         if (!isWritten) {
