@@ -69,7 +69,8 @@ class TradeExportTest {
     private final LocalCluster files;
     private final List<String> addresses;
     private final RaftClient client;
-    private final Program exporter;
+    private final List<Object> exporterArguments;
+    private Program exporter;
     private final Map<Integer, Program> nodes = new TreeMap<>();
     private final List<Call> inFlight = new ArrayList<>();
     private final ExpectedTrades expected = new ExpectedTrades();
@@ -93,8 +94,8 @@ class TradeExportTest {
                 .cluster("app")
                 .transport(() -> AeronClientTransport.open(operator))
                 .start());
-        exporter =
-                Program.java(TradeExporter.class, String.join(",", addresses), url, tls("export", Identity.Role.READ));
+        exporterArguments = List.of(String.join(",", addresses), url, tls("export", Identity.Role.READ));
+        exporter = newExporter(CLASS_PATH);
     }
 
     @Test
@@ -212,6 +213,15 @@ class TradeExportTest {
             assertThat(balsa("tail --no-follow --topic trades --topic prices --from " + last, 4))
                     .contains("\"fee\":", "topic=\"prices\" {\"LastPrice\":");
         });
+        // The old exporter stops before the first trade with a fee, and the new one goes on there.
+        await().until(exporter::hasDied);
+        assertThat(exporter.output()).contains("upgrade this reader");
+        exporter = newExporter(next).started();
+    }
+
+    private Program newExporter(String classPath) {
+        return Program.plainJava(
+                Program.JVM_ARGS, TestNodes.FLAGS, "-cp", classPath, TradeExporter.class.getName(), exporterArguments);
     }
 
     /** It has another component in a trade and another kind of event, both of which the old commands publish. */
