@@ -7,6 +7,7 @@ import io.balsa.api.MessageListener;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.api.ResultWriter;
+import io.balsa.api.StateMachineCalls;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.internal.platform.FailureLog;
 import io.balsa.typed.internal.binary.BinaryCodec;
@@ -212,7 +213,12 @@ public final class Protocol<C, Q, R> implements ReplicatedStateMachine.Encoding<
 
     /** Typed calls through a {@link io.balsa.RaftNode} or a {@link io.balsa.RaftClient}. */
     public TypedClient<C, Q, R> client(ReplicatedStateMachine cluster) {
-        return new TypedClient<>(this, cluster);
+        return client((StateMachineCalls) cluster);
+    }
+
+    /** Typed calls through anything that makes calls, such as the {@code calls()} of a {@code TestDriver}, or a fake. */
+    public TypedClient<C, Q, R> client(StateMachineCalls calls) {
+        return new TypedClient<>(this, calls);
     }
 
     /**

@@ -6,7 +6,7 @@ import io.balsa.api.CommandStream;
 import io.balsa.api.Freshness;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
-import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.api.StateMachineCalls;
 import io.balsa.internal.client.DeclaredReplies;
 import io.balsa.internal.client.EncodedCalls;
 import io.balsa.internal.client.TermHandler;
@@ -24,7 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of a {@link ReplicatedStateMachine} with the types of a {@link Protocol}; see there for their guarantees. Thread safe. It owns
+ * The {@link StateMachineCalls} with the types of a {@link Protocol}; see there for their guarantees. Thread safe. It owns
  * nothing: close the node or client that it calls.
  *
  * <p>{@code execute} and {@code ask} are {@code submit} and {@code query} for calls that {@linkplain Returns declare their reply}, and
@@ -42,7 +42,7 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     private static final int MAX_SPARE_LENGTH = 4096;
 
     private final Protocol<C, Q, R> protocol;
-    private final ReplicatedStateMachine cluster;
+    private final StateMachineCalls cluster;
     private final Function<Outcome, TypedOutcome<R>> decode;
     private final Function<Outcome, TypedOutcome<R>> decodeCommandOutcome = this::decodeCommandOutcome;
     /** Null while a thread uses it. Not a thread local, because callers may be short-lived virtual threads. */
@@ -66,7 +66,7 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
     /** Most callers pass the same handler with every command. Immutable, so a race only costs another one. */
     private @Nullable Decoding lastDecoding;
 
-    TypedClient(Protocol<C, Q, R> protocol, ReplicatedStateMachine cluster) {
+    TypedClient(Protocol<C, Q, R> protocol, StateMachineCalls cluster) {
         this.protocol = protocol;
         this.cluster = cluster;
         this.declaredReply = null;

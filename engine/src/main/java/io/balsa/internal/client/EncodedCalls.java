@@ -5,7 +5,7 @@ import static io.balsa.spi.CommandBatch.PREFIX_LENGTH;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeHandler;
 import io.balsa.api.Reason;
-import io.balsa.api.ReplicatedStateMachine;
+import io.balsa.api.StateMachineCalls;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -49,7 +49,7 @@ public final class EncodedCalls<C> {
     }
 
     /** Null for an application's own implementation of the interface. */
-    public static <C> @Nullable EncodedCalls<C> of(ReplicatedStateMachine cluster, Encoder<C> encoder) {
+    public static <C> @Nullable EncodedCalls<C> of(StateMachineCalls cluster, Encoder<C> encoder) {
         return cluster instanceof CallMethods methods ? new EncodedCalls<>(methods.forms, methods.kind, encoder) : null;
     }
 

@@ -50,13 +50,13 @@ public final class DrivenReplica implements Outbox {
     private static final DirectBuffer NO_PAYLOAD = new UnsafeBuffer(new byte[0]);
 
     public final List<CommandFeed.Event> events = new ArrayList<>();
+    public final LimitsConfig limits;
 
     private final EntryFrame.Writer writer = new EntryFrame.Writer();
     private final Map<Long, Client> clients = new HashMap<>();
     /** The entries after {@link #snapshot}. */
     private final List<EntryFrame> log = new ArrayList<>();
 
-    private final LimitsConfig limits;
     private final SessionConfig sessions;
 
     private Supplier<? extends StateMachine> release;
@@ -140,8 +140,15 @@ public final class DrivenReplica implements Outbox {
         requireOpen(client);
         DirectBuffer payload = limited(command);
         long number = ++client.commands;
-        ResultBlock result =
-                append(EntryType.ONCE, payload, client.id, CommandNumber.pack(number, number), define(client.caller));
+        return applied(
+                append(EntryType.ONCE, payload, client.id, CommandNumber.pack(number, number), define(client.caller)));
+    }
+
+    public Outcome submitWithoutSession(@Nullable Identity caller, byte[] command) {
+        return applied(append(EntryType.COMMAND, limited(command), 0, 0, define(caller)));
+    }
+
+    private Outcome applied(ResultBlock result) {
         return new Outcome.Applied(result.index(), term, copy(result.buffer(), result.offset(), result.length()));
     }
 

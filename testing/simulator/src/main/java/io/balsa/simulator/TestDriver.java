@@ -2,10 +2,12 @@ package io.balsa.simulator;
 
 import io.balsa.api.Command.Returns;
 import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandId;
 import io.balsa.api.Identity;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine.Encoding;
 import io.balsa.api.StateMachine;
+import io.balsa.api.StateMachineCalls;
 import io.balsa.config.LimitsConfig;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.client.DeclaredReplies;
@@ -13,7 +15,9 @@ import io.balsa.internal.statemachine.DrivenReplica;
 import io.balsa.node.StateMachineException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -31,7 +35,11 @@ public final class TestDriver<C, Q, R> {
     private final Encoding<C, Q, R> protocol;
     private final DrivenReplica replica;
 
-    private TestDriver(Encoding<C, Q, R> protocol, DrivenReplica replica) {
+    /** The outcomes of the commands with reserved ids. */
+    private final Map<CommandId, Outcome> reserved;
+
+    private TestDriver(Encoding<C, Q, R> protocol, DrivenReplica replica, Map<CommandId, Outcome> reserved) {
+        this.reserved = reserved;
         this.protocol = protocol;
         this.replica = replica;
     }
@@ -63,7 +71,7 @@ public final class TestDriver<C, Q, R> {
             Supplier<? extends StateMachine> stateMachines,
             LimitsConfig limits,
             SessionConfig sessions) {
-        return new TestDriver<>(protocol, new DrivenReplica(stateMachines, limits, sessions));
+        return new TestDriver<>(protocol, new DrivenReplica(stateMachines, limits, sessions), new HashMap<>());
     }
 
     /** As {@link Session#submit}, in the driver's own {@link #session}. */
@@ -96,6 +104,11 @@ public final class TestDriver<C, Q, R> {
         R reply = send.apply((X) call);
         DeclaredReplies.check(call, reply); // only a typed state machine checks this itself
         return (T) reply;
+    }
+
+    /** As {@link Session#calls}, in the driver's own {@link #session}. {@code PROTOCOL.client(driver.calls())} is a typed client. */
+    public StateMachineCalls calls() {
+        return session().calls();
     }
 
     /** As {@link Session#messages}, of the driver's own {@link #session}. */
@@ -177,7 +190,7 @@ public final class TestDriver<C, Q, R> {
     public <C2, Q2, R2> TestDriver<C2, Q2, R2> upgrade(
             Encoding<C2, Q2, R2> nextProtocol, Supplier<? extends StateMachine> release) {
         upgrade(release);
-        return new TestDriver<>(nextProtocol, replica);
+        return new TestDriver<>(nextProtocol, replica, reserved);
     }
 
     /** Keeps the present version and schema in force through later upgrades, as {@code balsa upgrade hold} does, to test a rollback. */
@@ -226,6 +239,15 @@ public final class TestDriver<C, Q, R> {
         /** As {@link #query}, for a query that declares its reply. */
         public <T extends R> T ask(Returns<T> query) {
             return declared(query, this::query);
+        }
+
+        /**
+         * Stands in for a node or client, to test the code that calls one. Every form of call works, and is applied before it returns. A
+         * rejection is an outcome, as on a node. An exception that {@link #submit} or {@link #query} would pass on is thrown by the call, as is
+         * one from a callback. Several threads may call at once, as long as none uses the driver's other methods meanwhile.
+         */
+        public StateMachineCalls calls() {
+            return new DrivenCalls(replica, client, reserved).methods();
         }
 
         /** All messages that this session has received, in order. */
