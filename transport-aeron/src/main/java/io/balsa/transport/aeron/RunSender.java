@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class RunSender {
     static final int MAX_RUNS = 16;
 
-    /** The kernel's limits for one run. */
+    /** The kernel's limit for one run. */
     private static final int MAX_RUN_DATAGRAMS = 64;
 
-    private static final int MAX_RUN_BYTES = AeronConfig.UdpConfig.MTU_MAX;
+    /** With all its headers, also those of tunnels, a run must stay below a device's {@code gso_max_size} of 64 KiB, or the kernel splits it. */
+    private static final int MAX_RUN_BYTES = 63 * 1024;
 
     private static final int VECTORS_AT = MAX_RUNS * MESSAGE_BYTES;
     private static final int CONTROLS_AT = VECTORS_AT + MAX_RUNS * VECTOR_BYTES;
