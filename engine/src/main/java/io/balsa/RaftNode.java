@@ -36,6 +36,7 @@ import io.balsa.spi.NodeIdentity;
 import io.balsa.spi.Transport;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -56,6 +57,17 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
     private final NodeHandle threads;
     private final @Nullable BalsaConfig config;
     private final long lastIndexAtStart;
+
+    /** Work that only the leader does: see {@link #whileLeader}. */
+    @FunctionalInterface
+    public interface LeaderTask {
+        /**
+         * Runs until the thread is interrupted. A task that returns is done for this term, and one that throws starts again.
+         *
+         * @param term that this node leads. Every later leader has a higher one, so another system can use it as a fencing token
+         */
+        void run(long term) throws Exception;
+    }
 
     /** A replica on a host. */
     RaftNode(NodeHandle threads) {
@@ -159,6 +171,21 @@ public final class RaftNode extends CallMethods implements ReplicatedStateMachin
     /** The live counters of this node, which can be read at any time. */
     public Counters counters() {
         return threads.counters();
+    }
+
+    /**
+     * Runs a task on a virtual thread whenever this node leads, and interrupts it when the node no longer does, or stops. A failure is logged,
+     * and the task starts again after a pause that grows to five seconds. On one node, a run begins only after the previous one has ended.
+     *
+     * <p><b>The runs of two nodes can overlap</b>, because a leader that is cut off or paused learns late that it has been replaced. Make the
+     * task's effects idempotent, or fence them with its term.
+     *
+     * @param name for the log and the thread
+     * @return stops the task for good, and waits for it up to {@code balsa.limits.close-timeout}. Closing the node does that too
+     * @throws IllegalStateException on the event loop
+     */
+    public AutoCloseable whileLeader(String name, LeaderTask task) {
+        return threads.whileLeader(Objects.requireNonNull(name, "name"), task::run);
     }
 
     /**

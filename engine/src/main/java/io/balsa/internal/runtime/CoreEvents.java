@@ -32,6 +32,7 @@ final class CoreEvents implements RaftObserver, Admission.Events {
     private final Introductions introductions;
     private final FailureDetector failureDetector;
     private final Refusals refusals;
+    private final LeaderTasks tasks;
     private @Nullable Admission admission;
     private @Nullable PendingEntries pending;
     private @Nullable ReadGrants grants;
@@ -44,7 +45,9 @@ final class CoreEvents implements RaftObserver, Admission.Events {
             LoopCounters counters,
             RaftListener listener,
             Introductions introductions,
-            FailureDetector failureDetector) {
+            FailureDetector failureDetector,
+            LeaderTasks tasks) {
+        this.tasks = tasks;
         this.counters = counters;
         this.listener = listener;
         this.introductions = introductions;
@@ -80,6 +83,7 @@ final class CoreEvents implements RaftObserver, Admission.Events {
         } else if (role == RoleName.LEADER) {
             counters.add(Counter.LEADERSHIPS, 1);
         }
+        tasks.lead(role == RoleName.LEADER ? term : 0);
         listener.onRole(role, term);
     }
 

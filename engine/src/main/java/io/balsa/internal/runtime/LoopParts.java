@@ -54,6 +54,7 @@ final class LoopParts {
     final LoopCounters counters = new LoopCounters();
     final Introductions introductions = new Introductions();
     final PendingEntries pending = new PendingEntries();
+    final LeaderTasks tasks = new LeaderTasks();
     final Raft raft;
     final LoopClock clock;
     final LoopContext context;
@@ -96,7 +97,7 @@ final class LoopParts {
         service = setup.service;
         failureDetector = new FailureDetector(setup.listener, introductions, setup.raft.electionTimeoutNs());
         catchUp = new CatchUp(setup.listener);
-        CoreEvents events = new CoreEvents(counters, setup.listener, introductions, failureDetector);
+        CoreEvents events = new CoreEvents(counters, setup.listener, introductions, failureDetector, tasks);
         long process = setup.clocks.random().getAsLong();
         NameSource names = new NameSource(process);
         raft = newRaft(setup, events, names);

@@ -52,6 +52,7 @@ public final class NodeHandle {
     public void onEnded(@Nullable Throwable cause) {
         failure = cause;
         stopped.countDown();
+        loop.parts.tasks.end();
         if (loop.parts.snapshots != null) {
             loop.parts.snapshots.requests.end();
         }
@@ -84,6 +85,12 @@ public final class NodeHandle {
 
     public Counters counters() {
         return loop.counters();
+    }
+
+    /** Not on the loop, whose carrier the task's threads would inherit. */
+    public AutoCloseable whileLeader(String name, LeaderTasks.Task task) {
+        control.checkMayWait();
+        return loop.parts.tasks.start(name, task, closeTimeoutNs);
     }
 
     /** Has a snapshot taken soon. */
@@ -124,12 +131,14 @@ public final class NodeHandle {
 
     /** Stops the group, and waits for that a bounded time. */
     public void close() {
+        loop.parts.tasks.end();
         control.stop();
         if (control.isOnLoop()) {
             return;
         }
         if (Interrupts.await(stopped, ShardThreads.STEPS_OF_CLOSE * closeTimeoutNs)) {
             completer.awaitEnd(closeTimeoutNs);
+            loop.parts.tasks.awaitEnd(closeTimeoutNs);
             return;
         }
         loop.pendingCalls().close();
