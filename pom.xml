@@ -39,6 +39,7 @@
     <module>testing/simulator</module>
     <module>addons/typed</module>
     <module>addons/admin</module>
+    <module>addons/jdbc</module>
     <module>tools/cli</module>
     <module>tools/visualizer</module>
     <module>examples/redis</module>
@@ -163,6 +164,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>balsa-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -436,7 +442,7 @@
           <version>3.5.0</version>
         </plugin>
         <plugin>
-          <!-- mvn -B -DskipTests -pl :balsa-admin,:balsa-typed,:balsa-transport-aeron -am compile javadoc:javadoc-no-fork -->
+          <!-- mvn -B -DskipTests -pl :balsa-admin,:balsa-jdbc,:balsa-typed,:balsa-transport-aeron -am compile javadoc:javadoc-no-fork -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
@@ -447,6 +453,7 @@
               <sourceFileInclude>io/balsa/admin/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/api/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/config/*.java</sourceFileInclude>
+              <sourceFileInclude>io/balsa/jdbc/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/metrics/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/micrometer/*.java</sourceFileInclude>
               <sourceFileInclude>io/balsa/node/*.java</sourceFileInclude>

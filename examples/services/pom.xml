@@ -38,23 +38,21 @@
       <groupId>io.balsa</groupId>
       <artifactId>balsa-admin</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-jdbc</artifactId>
+    </dependency>
     <!-- Reads the logs and snapshots that the examples wrote as JSON in earlier releases. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- For the order book's TradeExporter, which works with any JDBC driver. -->
+    <!-- For the exporters of the bank and the order book, which work with any JDBC driver. -->
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <version>${postgresql.version}</version>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <version>${h2.version}</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>

@@ -29,6 +29,9 @@
     <!-- ServiceProcess, and the admin port: /livez, /readyz, and /metrics for Prometheus. -->
     <dependency><groupId>io.balsa</groupId><artifactId>balsa-admin</artifactId></dependency>
 
+    <!-- JdbcExporter, which stores events in a SQL database. Add your database's driver to use it. -->
+    <dependency><groupId>io.balsa</groupId><artifactId>balsa-jdbc</artifactId></dependency>
+
     <!-- Balsa logs through System.Logger. These send it to Logback, which src/main/resources/logback.xml configures. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>2.0.20</version><scope>runtime</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.10</version><scope>runtime</scope></dependency>

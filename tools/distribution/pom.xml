@@ -46,6 +46,7 @@
               <artifactSet>
                 <!-- They have jars of their own. -->
                 <excludes>
+                  <exclude>io.balsa:balsa-jdbc</exclude>
                   <exclude>io.balsa:balsa-simulator</exclude>
                   <exclude>io.balsa:balsa-visualizer</exclude>
                 </excludes>
@@ -70,6 +71,10 @@
         <dependency>
           <groupId>io.balsa</groupId>
           <artifactId>balsa-visualizer</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>io.balsa</groupId>
+          <artifactId>balsa-jdbc</artifactId>
         </dependency>
       </dependencies>
       <build>

@@ -51,11 +51,13 @@ class ManualSourcesTest {
     }
 
     @Test
-    void theExporterTakesFewerThanFortyLines() throws IOException {
-        assertThat(shown("main/java/io/balsa/examples/orderbook/TradeExporter.java")
-                        .lines()
-                        .filter(line -> !line.isBlank() && !line.startsWith("import ")))
-                .hasSizeLessThan(40);
+    void theManualShowsTheBanksExportWhichTakesAtMostTenLines() throws IOException {
+        String server = shown("main/java/io/balsa/examples/http/BankServer.java");
+        int start = server.indexOf("    static JdbcExporter export(");
+        String export = server.substring(start, server.indexOf("\n    }\n", start) + "\n    }".length());
+
+        assertThat(export.lines()).hasSizeLessThanOrEqualTo(10);
+        assertThat(ROOT.resolve("docs/develop/embedding.md")).content().contains(export);
     }
 
     private static String shown(String file) throws IOException {

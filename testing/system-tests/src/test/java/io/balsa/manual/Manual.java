@@ -26,6 +26,7 @@ record Manual(Path root) {
         import io.balsa.admin.*;
         import io.balsa.api.*;
         import io.balsa.config.*;
+        import io.balsa.jdbc.*;
         import io.balsa.journal.*;
         import io.balsa.micrometer.*;
         import io.balsa.node.*;

@@ -30,8 +30,8 @@ import javax.tools.ToolProvider;
 
 /** The source files that the root pom passes to Javadoc, and the declarations that {@code @hidden} marks as internal. */
 final class ApiSources {
-    private static final List<String> MODULES =
-            List.of("engine", "journal", "transport-aeron", "testing/simulator", "addons/typed", "addons/admin");
+    private static final List<String> MODULES = List.of(
+            "engine", "journal", "transport-aeron", "testing/simulator", "addons/typed", "addons/admin", "addons/jdbc");
     private static final Pattern INCLUDE = Pattern.compile("<sourceFileInclude>(.*?)<");
     private static final Pattern MARK = Pattern.compile("^\\s*@hidden\\b", Pattern.MULTILINE);
 

@@ -57,6 +57,8 @@ class ModulesTest {
     @CsvSource({
         "io.balsa.journal.., net.openhft..",
         "io.balsa.transport.., io.aeron..",
+        "io.balsa.jdbc.., java.sql..",
+        "io.balsa.jdbc.., io.balsa.jdbc..",
         "io.balsa.server.., org.slf4j..",
         "io.balsa.cli.., org.bouncycastle..",
         "io.balsa.redis.script.., org.luaj.."
@@ -69,6 +71,24 @@ class ModulesTest {
                 .dependOnClassesThat()
                 .resideInAPackage(library)
                 .allowEmptyShould(true)
+                .check(ALL);
+    }
+
+    @Test
+    void theExporterNeedsOnlyTheEngineAndTheJdk() {
+        classes()
+                .that()
+                .resideInAPackage("io.balsa.jdbc..")
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                        "java..",
+                        "javax.sql",
+                        "org.jspecify..",
+                        "io.balsa",
+                        "io.balsa.jdbc",
+                        "io.balsa.api",
+                        "io.balsa.spi",
+                        "io.balsa.internal.."))
                 .check(ALL);
     }
 

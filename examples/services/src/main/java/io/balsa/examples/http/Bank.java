@@ -2,6 +2,7 @@ package io.balsa.examples.http;
 
 import io.balsa.api.Command;
 import io.balsa.api.Command.Returns;
+import io.balsa.typed.EventType;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.Table;
 import io.balsa.typed.TypedStateMachine;
@@ -10,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** The balances of accounts. A request is applied once, however often it is sent with its key. */
 class Bank extends TypedStateMachine<Bank.Request, Bank.GetBalance, Bank.Reply, Bank.State> {
     static final Protocol<Request, GetBalance, Reply> PROTOCOL =
-            Protocol.binary(Request.class, GetBalance.class, Reply.class);
+            Protocol.binary(Request.class, GetBalance.class, Reply.class).withEvents(Event.class);
+    static final EventType<Event> EVENTS = PROTOCOL.events(Event.class);
+    static final String POSTINGS = "postings";
 
     private static final int REMEMBERED_KEYS = 1_000_000;
     private static final int MAX_NAME_LENGTH = 64;
@@ -42,6 +45,11 @@ class Bank extends TypedStateMachine<Bank.Request, Bank.GetBalance, Bank.Reply, 
     /** A reply instead of a rejection, so that a repeated request gets it again, even after a deposit. */
     record Declined(long missingCents) implements Withdrawal {}
 
+    sealed interface Event {}
+
+    /** @param cents negative for a withdrawal */
+    record Posting(String key, String account, long cents, long balance) implements Event {}
+
     record State(Table<String, Long> balances, IdempotencyKeys<Request, Reply> keys) {}
 
     Bank() {
@@ -56,6 +64,10 @@ class Bank extends TypedStateMachine<Bank.Request, Bank.GetBalance, Bank.Reply, 
         if (key.isEmpty() || account.isEmpty() || Math.max(key.length(), account.length()) > MAX_NAME_LENGTH) {
             throw new IllegalArgumentException("a key and an account need 1 to " + MAX_NAME_LENGTH + " characters");
         }
+        // PostgreSQL cannot store a zero character, so one such name would stop the export.
+        if ((key + account).chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("a key and an account must have no control characters");
+        }
         if (cents <= 0) {
             throw new IllegalArgumentException("the amount must be positive");
         }
@@ -69,9 +81,9 @@ class Bank extends TypedStateMachine<Bank.Request, Bank.GetBalance, Bank.Reply, 
     @Override
     protected Reply apply(Request request, Command entry) {
         return state.keys().once(request.key(), request, entry.index(), () -> switch (request) {
-            case Deposit(var _, String account, int cents) -> add(account, cents);
-            case Withdraw(var _, String account, int cents) ->
-                cents > balanceOf(account) ? new Declined(cents - balanceOf(account)) : add(account, -cents);
+            case Deposit(String key, String account, int cents) -> add(key, account, cents);
+            case Withdraw(String key, String account, int cents) ->
+                cents > balanceOf(account) ? new Declined(cents - balanceOf(account)) : add(key, account, -cents);
         });
     }
 
@@ -80,9 +92,10 @@ class Bank extends TypedStateMachine<Bank.Request, Bank.GetBalance, Bank.Reply, 
         return new Balance(balanceOf(query.account()));
     }
 
-    private Balance add(String account, long cents) {
+    private Balance add(String key, String account, long cents) {
         long balance = balanceOf(account) + cents;
         state.balances().put(account, balance);
+        publish(EVENTS, POSTINGS, new Posting(key, account, cents, balance));
         return new Balance(balance);
     }
 

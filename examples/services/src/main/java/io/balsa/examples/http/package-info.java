@@ -1,2 +1,2 @@
-/** A bank behind a stateless HTTP front, which applies a request with an idempotency key once. */
+/** A bank whose servers each run a node, HTTP handlers and an exporter. It applies a request with an idempotency key once. */
 package io.balsa.examples.http;

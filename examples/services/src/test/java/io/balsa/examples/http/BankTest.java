@@ -12,6 +12,7 @@ import io.balsa.examples.http.Bank.Withdraw;
 import io.balsa.simulator.TestDriver;
 import io.balsa.typed.Protocol;
 import io.balsa.typed.TypedOutcome;
+import java.net.URI;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +33,26 @@ class BankTest {
                 .isThrownBy(() -> bank.execute(new Withdraw("b", "ann", 5)))
                 .withMessageContaining("another request");
         assertThat(bank.ask(new GetBalance("ann")).cents()).isEqualTo(5);
+    }
+
+    @Test
+    void theHandlersRunAgainstTheStateMachine() {
+        BankHandler handler = new BankHandler(bank.calls());
+        URI deposit = URI.create("/accounts/ann/deposits?cents=5");
+
+        assertThat(handler.respond("POST", deposit, "a")).isEqualTo(new Response(200, "5"));
+        assertThat(handler.respond("POST", deposit, "a")).isEqualTo(new Response(200, "5"));
+        assertThat(handler.respond("POST", URI.create("/accounts/ann/withdrawals?cents=7"), "b"))
+                .isEqualTo(new Response(409, "2 cents are missing"));
+        assertThat(handler.respond("POST", URI.create("/accounts/bob/deposits?cents=5"), "a")
+                        .status())
+                .isEqualTo(422);
+        assertThat(handler.respond("POST", deposit, null).status()).isEqualTo(400);
+        assertThat(handler.respond("POST", URI.create("/accounts/a%00/deposits?cents=5"), "c")
+                        .status())
+                .isEqualTo(400);
+        assertThat(handler.respond("GET", URI.create("/accounts/ann/balance"), null))
+                .isEqualTo(new Response(200, "5"));
     }
 
     @Test

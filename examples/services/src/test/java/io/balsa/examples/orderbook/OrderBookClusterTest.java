@@ -2,8 +2,6 @@ package io.balsa.examples.orderbook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatNoException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.RaftClient;
 import io.balsa.RaftNode;
@@ -14,7 +12,6 @@ import io.balsa.api.Freshness;
 import io.balsa.api.ReplicatedStateMachine;
 import io.balsa.cli.process.FreePorts;
 import io.balsa.config.BalsaConfig;
-import io.balsa.examples.orderbook.MarketEvent.Trade;
 import io.balsa.examples.orderbook.OrderBook.Best;
 import io.balsa.examples.orderbook.Reply.Cancelled;
 import io.balsa.examples.orderbook.Reply.Depth;
@@ -26,18 +23,10 @@ import io.balsa.typed.TypedClient;
 import io.balsa.typed.TypedOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -182,51 +171,6 @@ class OrderBookClusterTest {
         assertThat(log).hasSize(3);
         assertThat(log.get(0)).startsWith("gap from index 1");
         assertThat(log.get(1)).startsWith("open Order[id=" + open + ", side=SELL");
-    }
-
-    @Test
-    void theExporterStoresEachTradeOnceAlthoughATransactionFails() throws Exception {
-        List<String> addresses = addresses(1);
-        RaftNode node = startNodes(addresses, "");
-        String url = "jdbc:h2:mem:" + directory.getFileName();
-        Runnable exporter = () -> assertThatNoException().isThrownBy(() -> export(addresses, url));
-        try (Connection database = DriverManager.getConnection(url);
-                Statement sql = database.createStatement();
-                ExecutorService threads = Executors.newSingleThreadExecutor()) {
-            sql.execute("runscript from 'classpath:/trades.sql'");
-            long sell = ((Placed) run(node, "sell 100 5")).orderId();
-            long buy = ((Placed) run(node, "buy 101 7")).orderId();
-            sql.execute("alter table trade_export add constraint stuck check (checkpoint = '1')");
-            assertThatThrownBy(() -> export(addresses, url)).hasMessageContaining("STUCK");
-            assertThat(trades(sql)).isEmpty();
-            sql.execute("alter table trade_export drop constraint stuck");
-
-            List<Trade> expected = new ArrayList<>(List.of(new Trade(buy, sell, 100, 5)));
-            for (int run = 0; run < 2; run++) {
-                Future<?> running = threads.submit(exporter);
-                try {
-                    expected.add(new Trade(buy, ((Placed) run(node, "sell 99 1")).orderId(), 101, 1));
-                    await().untilAsserted(() -> assertThat(trades(sql)).isEqualTo(expected));
-                } finally {
-                    running.cancel(true);
-                }
-                threads.submit(() -> {}).get();
-            }
-        }
-    }
-
-    private static void export(List<String> addresses, String url) throws SQLException {
-        TradeExporter.main(new String[] {String.join(",", addresses), url});
-    }
-
-    private static List<Trade> trades(Statement sql) throws SQLException {
-        List<Trade> trades = new ArrayList<>();
-        try (ResultSet row = sql.executeQuery("select * from trades order by sell_order")) {
-            while (row.next()) {
-                trades.add(new Trade(row.getLong(1), row.getLong(2), row.getInt(3), row.getInt(4)));
-            }
-        }
-        return trades;
     }
 
     private static Reply run(ReplicatedStateMachine cluster, String line) {

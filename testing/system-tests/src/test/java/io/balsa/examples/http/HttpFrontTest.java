@@ -3,7 +3,6 @@ package io.balsa.examples.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Command;
-import io.balsa.api.Identity.Role;
 import io.balsa.cli.process.FreePorts;
 import io.balsa.harness.Program;
 import io.balsa.internal.security.TestCertificates;
@@ -34,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes and two fronts in processes of their own, with TLS. Each key deposits a cent into an account of the same name. */
+/** Three servers in processes of their own, with TLS. Each key deposits a cent into an account of the same name. */
 @Tag("thorough")
 @Timeout(300)
 class HttpFrontTest {
@@ -47,14 +46,16 @@ class HttpFrontTest {
             .proxy(HttpClient.Builder.NO_PROXY)
             .build();
     private final List<Program> nodes = new ArrayList<>();
-    private final List<Program> fronts = new ArrayList<>();
-    private final List<Integer> ports = FreePorts.tcp(2);
+    private final List<Integer> ports = FreePorts.tcp(3);
+    /** The servers that take first and repeated requests. */
+    private final int[] fronts = {0, 1};
+
     private final Map<String, Response> firstResponses = new ConcurrentHashMap<>();
 
     /** A new deposit into a slow account takes 20 ms, so a hundred of them fill the front's timeout. */
     static final class SlowBank extends Bank {
         public static void main(String[] args) {
-            BankNode.run(args, new SlowBank());
+            BankServer.run(args, new SlowBank());
         }
 
         @Override
@@ -86,26 +87,20 @@ class HttpFrontTest {
             Path file = Files.writeString(
                     folder.resolve(id + ".conf"),
                     settings + authority.member(id).hocon("require"));
-            nodes.add(Program.java(SlowBank.class, file).env("BALSA_LOG_LEVEL", "INFO"));
+            nodes.add(Program.java(SlowBank.class, file, ports.get(id - 1)).env("BALSA_LOG_LEVEL", "INFO"));
         }
-        Path tls = Files.writeString(
-                folder.resolve("front.conf"),
-                authority.client("front", Role.WRITE).hocon("require"));
-        ports.forEach(port -> fronts.add(Program.java(HttpFront.class, port, String.join(",", addresses), tls)));
     }
 
     @AfterEach
     void stop() {
         http.shutdownNow();
-        fronts.forEach(Program::close);
         nodes.forEach(Program::close);
     }
 
     @Test
     void everyRequestIsAppliedOnceThroughAnOverloadAKilledLeaderAndAKilledFront() throws Exception {
         nodes.forEach(Program::started);
-        fronts.forEach(Program::started);
-        fronts.forEach(front -> front.awaitOutput("listening"));
+        nodes.forEach(node -> node.awaitOutput("listening"));
         assertThat(retried(() -> deposit(0, "first"))).isEqualTo(new Response(200, "1"));
         assertStatusesOfWrongRequests();
 
@@ -114,8 +109,10 @@ class HttpFrontTest {
                 .contains(new Response(503, "not applied: BUSY"))
                 .allMatch(response -> Set.of(200, 503, 504).contains(response.status()));
 
-        killDuringDeposits("slow-leader-", this::leader);
-        killDuringDeposits("slow-front-", fronts::getFirst);
+        fronts[0] = (nodes.indexOf(leader()) + 1) % 3;
+        killDuringDeposits("slow-leader-", this::leader).started();
+        fronts[1] = (fronts[0] + 1) % 3;
+        killDuringDeposits("slow-front-", () -> nodes.get(fronts[0]));
 
         Map<String, Response> balances = forEachKey(this::balance);
         firstResponses.forEach((key, first) -> assertThat(balances.get(key))
@@ -150,7 +147,7 @@ class HttpFrontTest {
     }
 
     /** Kills the process after the first success, while other requests are in flight. */
-    private void killDuringDeposits(String prefix, Supplier<Program> choice) throws InterruptedException {
+    private Program killDuringDeposits(String prefix, Supplier<Program> choice) throws InterruptedException {
         assertThat(retried(() -> deposit(0, "before-" + prefix))).isEqualTo(new Response(200, "1"));
         Program victim = choice.get();
         List<CompletableFuture<?>> requests = depositAll(0, prefix, 60);
@@ -163,6 +160,7 @@ class HttpFrontTest {
                                         && first.getValue().status() == 200));
         victim.kill();
         requests.forEach(CompletableFuture::join);
+        return victim;
     }
 
     private Program leader() {
@@ -227,7 +225,7 @@ class HttpFrontTest {
     }
 
     private HttpRequest.Builder request(int front, String path) {
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(front) + "/accounts/" + path))
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(fronts[front]) + "/accounts/" + path))
                 .timeout(TIMEOUT);
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node and a front, with callers that keep their connections and repeat nothing by themselves. */
+/** One server, with callers that keep their connections and repeat nothing by themselves. */
 @Tag("thorough")
 @Timeout(300)
 class HttpRequestsTest {
@@ -70,8 +70,7 @@ class HttpRequestsTest {
             balsa.cluster { name = app, members = [{ id = 1, address = "%s" }] }
             balsa { node.id = 1, journal.directory = "%s", snapshots.min-free-space = 0 }
             """.formatted(address, folder.resolve("data")));
-        Program.java(BankNode.class, file).started();
-        front = Program.java(HttpFront.class, port, address).started();
+        front = Program.java(BankServer.class, file, port).started();
         front.awaitOutput("listening");
     }
 

@@ -13,7 +13,7 @@ import io.balsa.examples.orderbook.MarketEvent.Trade;
 import io.balsa.examples.orderbook.Reply.Placed;
 import io.balsa.examples.orderbook.Request.Place;
 import io.balsa.harness.CleanUp;
-import io.balsa.harness.Postgres;
+import io.balsa.harness.Database;
 import io.balsa.harness.Program;
 import io.balsa.internal.security.CertificateName;
 import io.balsa.manual.Javac;
@@ -84,7 +84,7 @@ class TradeExportTest {
 
     TradeExportTest(@TempDir Path directory) throws IOException, SQLException {
         this.directory = directory;
-        url = Postgres.start(directory);
+        url = Database.start(Database.Kind.POSTGRES, directory).url();
         database = CleanUp.later(DriverManager.getConnection(url));
         files = CleanUp.later(LocalCluster.create("app", 3, SETTINGS, List.of(), true));
         addresses = new ArrayList<>(files.peerAddresses());
@@ -174,7 +174,7 @@ class TradeExportTest {
     /** @return the index at which the exporter resumes */
     private long compactAndReplaceWithoutExporter() throws Exception {
         exporter.kill();
-        long index = CommandFeed.Checkpoint.parse(select("select checkpoint from trade_export"))
+        long index = CommandFeed.Checkpoint.parse(select("select resume_at from balsa_exports"))
                 .index();
         for (int round = 0; round < 3; round++) {
             trade();
@@ -214,8 +214,8 @@ class TradeExportTest {
                     .contains("\"fee\":", "topic=\"prices\" {\"LastPrice\":");
         });
         // The old exporter stops before the first trade with a fee, and the new one goes on there.
-        await().until(exporter::hasDied);
-        assertThat(exporter.output()).contains("upgrade this reader");
+        exporter.awaitOutput("upgrade this reader");
+        exporter.close();
         exporter = newExporter(next).started();
     }
 
@@ -288,13 +288,9 @@ class TradeExportTest {
         System.out.println(expected.trades.size() + " trades are equal after " + after);
     }
 
-    /** The last transaction of a killed exporter can end after its successor has read the checkpoint. Nothing else may stop that one. */
     private void awaitMoreThan(long trades) {
         await().until(() -> {
-            if (exporter.hasDied()) {
-                assertThat(exporter.logTail()).contains("another exporter has moved the checkpoint");
-                exporter.started();
-            }
+            assertThat(exporter.hasDied()).as(exporter::logTail).isFalse();
             return storedTrades() > trades;
         });
     }

@@ -23,7 +23,7 @@ record StarterProject(Path directory) {
         find "$LIBRARIES/" -mindepth 1 -maxdepth 1 ! -name io -exec ln -s {} repository ';'
         find "$LIBRARIES/io/" -mindepth 1 -maxdepth 1 ! -name balsa -exec ln -s {} repository/io ';'
         install -D balsa/pom.xml repository/io/balsa/balsa/$VERSION/balsa-$VERSION.pom
-        for path in addons/bom engine journal transport-aeron testing/simulator addons/typed addons/admin; do
+        for path in addons/bom engine journal transport-aeron testing/simulator addons/typed addons/admin addons/jdbc; do
           module=${path##*/}
           artifact=repository/io/balsa/balsa-$module/$VERSION/balsa-$module-$VERSION
           install -D balsa/$path/pom.xml $artifact.pom
