@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
@@ -43,14 +42,17 @@ public final class CommitCommand extends MeasureCommand {
         printSubject(files, out);
         List<List<ForkResult>> results =
                 files.stream().<List<ForkResult>>map(_ -> new ArrayList<>()).toList();
+        CommitReport report = new CommitReport(options.rates(), options.hasQueries(), results);
         for (int fork = 1; fork <= options.forks(); fork++) {
             for (int file = 0; file < files.size(); file++) {
                 out.printf("fork %d of %d: %s%n", fork, options.forks(), files.get(file))
                         .flush();
-                results.get(file).add(fork(files.get(file)));
+                ForkResult result = fork(files.get(file));
+                report.printFork(result, out);
+                results.get(file).add(result);
             }
         }
-        new CommitReport(options.rates(), results).print(out);
+        report.print(out);
         return ExitCode.OK;
     }
 
@@ -61,20 +63,12 @@ public final class CommitCommand extends MeasureCommand {
         for (int file = 0; file < files.size(); file++) {
             String label = files.size() == 1 ? "" : CommitReport.LABELS.get(file) + " is ";
             out.println(label + files.get(file) + ": " + clusters.get(file).describe());
+            out.println("  the benchmark replaces "
+                    + String.join(", ", clusters.get(file).replacedKeys()));
         }
-        if (files.size() == 1) {
-            return;
+        if (files.size() > 1) {
+            clusters.getFirst().differencesFrom(clusters.getLast()).forEach(out::println);
         }
-        Map<String, String> first = clusters.getFirst().values();
-        Map<String, String> second = clusters.getLast().values();
-        if (first.equals(second)) {
-            out.println("A and B differ in no key that the benchmark uses");
-        }
-        first.forEach((key, value) -> {
-            if (!value.equals(second.get(key))) {
-                out.println(key + " is " + value + " in A, and " + second.get(key) + " in B");
-            }
-        });
     }
 
     private ForkResult fork(Path file) throws IOException {

@@ -51,6 +51,26 @@ final class CommitOptions extends MeasureOptions {
     private String commands = "";
 
     @Option(
+            names = "--queries",
+            paramLabel = "NAME",
+            description = "As --commands, for the queries of --reads (default: --payload zeros).")
+    private String queries = "";
+
+    @Option(
+            names = "--reads",
+            paramLabel = "PERCENT",
+            description = "The share of calls that are linearizable queries instead of commands. Rates and latencies"
+                    + " then count both (default: 0).")
+    private int readsPercent;
+
+    @Option(
+            names = "--place",
+            paramLabel = "PLACE",
+            description = "The node that takes the calls: leader, follower, or all for each member in turn (default:"
+                    + " leader).")
+    private String place = "leader";
+
+    @Option(
             names = "--class-path",
             paramLabel = "PATHS",
             description =
@@ -60,7 +80,7 @@ final class CommitOptions extends MeasureOptions {
     @Option(
             names = "--payload",
             paramLabel = "BYTES",
-            description = "The length of a command for the default counter (default: " + USUAL_PAYLOAD + ").")
+            description = "The length of a call for the default counter (default: " + USUAL_PAYLOAD + ").")
     private @Nullable Integer payload;
 
     @Option(
@@ -71,10 +91,7 @@ final class CommitOptions extends MeasureOptions {
             description = "The rates at which latency is measured (default: ${DEFAULT-VALUE}).")
     private List<Long> rates = List.of();
 
-    @Option(
-            names = "--window",
-            paramLabel = "COMMANDS",
-            description = "Commands in flight at the peak (default: 4096).")
+    @Option(names = "--window", paramLabel = "COMMANDS", description = "Calls in flight at the peak (default: 4096).")
     private int window = 4096;
 
     @Option(names = "--forks", paramLabel = "N", description = "JVMs for each configuration, 2 or more (default: 3).")
@@ -96,15 +113,21 @@ final class CommitOptions extends MeasureOptions {
             throw new IllegalArgumentException("--rate is 1 to " + MAX_RATE + " commands per second");
         }
         var _ = Pace.closed(window);
-        if (machine.isEmpty() != commands.isEmpty() || machine.isEmpty() && !classPath.isEmpty()) {
+        if (machine.isEmpty() != commands.isEmpty() || machine.isEmpty() && !(classPath + queries).isEmpty()) {
             throw new IllegalArgumentException("to measure your service, give both --class, its state machine, and"
                     + " --commands, a LongFunction<byte[]> that makes its commands; see docs/tuning.md");
         }
         if (payload != null && !commands.isEmpty()) {
             throw new IllegalArgumentException("--commands makes the commands; leave out --payload");
         }
+        checkReads();
+        CallerPlace callers = CallerPlace.of(place);
         for (Path each : files()) {
-            int longest = ConfiguredCluster.load(each).config().limits().maxCommandLength();
+            ConfiguredCluster cluster = ConfiguredCluster.load(each);
+            if (callers == CallerPlace.FOLLOWER && cluster.nodes() == 1) {
+                throw new IllegalArgumentException(each + " has only one voter; leave out --place follower");
+            }
+            int longest = cluster.config().limits().maxCommandLength();
             if (commands.isEmpty() && (payload() < 1 || payload() > longest)) {
                 throw new IllegalArgumentException(
                         "--payload is 1 to %d (balsa.limits.max-command-length), not %d".formatted(longest, payload()));
@@ -113,11 +136,25 @@ final class CommitOptions extends MeasureOptions {
         checkClasses();
     }
 
+    private void checkReads() {
+        if (readsPercent < 0 || readsPercent > 100) {
+            throw new IllegalArgumentException("--reads is 0 to 100, not " + readsPercent);
+        }
+        if (hasQueries() && queries.isEmpty() && !machine.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--reads needs --queries, a LongFunction<byte[]> that makes your service's queries");
+        }
+        if (!hasQueries() && !queries.isEmpty()) {
+            throw new IllegalArgumentException("--queries needs --reads, their share of the calls in percent");
+        }
+    }
+
     private void checkClasses() {
         try (var _ = new ContextLoader(getClass().getClassLoader());
-                UserService service = new UserService(classPath, machine, commands, payload())) {
+                UserService service = new UserService(classPath, machine, commands, queries, payload())) {
             var _ = service.nextMachine();
             var _ = service.commands().apply(0);
+            var _ = service.queries().apply(0);
         } catch (IllegalArgumentException e) {
             // The message is complete, and would be printed with that of its cause.
             throw new IllegalArgumentException(e.getMessage());
@@ -137,14 +174,20 @@ final class CommitOptions extends MeasureOptions {
         return rough ? 1 : forks;
     }
 
+    boolean hasQueries() {
+        return readsPercent > 0;
+    }
+
     private int payload() {
         return Objects.requireNonNullElse(payload, USUAL_PAYLOAD);
     }
 
     String describeService() {
-        return machine.isEmpty()
+        String service = machine.isEmpty()
                 ? "a counter with commands of " + payload() + " bytes"
                 : machine + " with the commands of " + commands;
+        return service + ", " + CallerPlace.of(place).description()
+                + (hasQueries() ? ", " + readsPercent + " % queries" : "");
     }
 
     /** For one fork, which writes its {@link ForkResult} to {@code report}. */
@@ -155,6 +198,9 @@ final class CommitOptions extends MeasureOptions {
                 .param("classPath", classPath)
                 .param("machine", machine)
                 .param("commands", commands)
+                .param("queries", queries)
+                .param("reads", Integer.toString(readsPercent))
+                .param("place", place)
                 .param("payload", Integer.toString(payload()))
                 .param("rates", rates().stream().map(String::valueOf).collect(Collectors.joining(" ")))
                 .param("window", Integer.toString(window))

@@ -6,11 +6,14 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.config.SecurityConfig;
 import io.balsa.config.Setting;
 import io.balsa.journal.JournalConfig;
+import io.balsa.transport.aeron.AeronConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,6 +22,8 @@ import java.util.stream.IntStream;
 record ConfiguredCluster(BalsaConfig config) {
     /** Pinned loops would share one processor, and the benchmark warms the shared JVM up itself. */
     private static final String IN_ONE_JVM = "balsa { loop.cpu = -1, warm-up.duration = 0s }";
+
+    private static final String LOOPBACK_MTU = "balsa.transport.udp.loopback-mtu";
 
     static ConfiguredCluster load(Path file) {
         return new ConfiguredCluster(BalsaConfig.loadSkippingUnknownSections(file, _ -> {}));
@@ -42,20 +47,64 @@ record ConfiguredCluster(BalsaConfig config) {
     List<BalsaConfig> at(List<Integer> ports, Path directory) throws IOException {
         ClusterSettings settings = settings(hasTls() ? TemporaryCertificates.issue(directory, ports.size()) : "");
         List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
-        BalsaConfig shared = config.with(IN_ONE_JVM);
+        BalsaConfig shared = inOneJvm();
         return IntStream.rangeClosed(1, ports.size())
                 .mapToObj(id -> settings.over(shared, id, addresses, directory))
                 .toList();
     }
 
-    /** The values with which it is measured, by key. Those that the benchmark replaces are the same for every file. */
-    Map<String, String> values() {
-        Map<String, String> values =
-                settings("").over(config.with(IN_ONE_JVM), 1, List.of("127.0.0.1:1"), Path.of("")).settings().stream()
-                        .collect(Collectors.toMap(Setting::key, Setting::value, (first, _) -> first, TreeMap::new));
+    /** Links to loopback addresses get the datagrams that the members would send to other machines. */
+    private BalsaConfig inOneJvm() {
+        int mtu = config.section(AeronConfig.class).udp().mtu();
+        return config.with(IN_ONE_JVM + "\n" + LOOPBACK_MTU + " = " + mtu);
+    }
+
+    /** The keys that the file sets, and that have another value in the benchmark. */
+    List<String> replacedKeys() {
+        Map<String, String> measured = measuredValues();
+        return config.settings().stream()
+                .filter(setting -> !setting.isDefault() && !setting.value().equals(measured.get(setting.key())))
+                .map(Setting::key)
+                .toList();
+    }
+
+    /** A line for each key in which the files differ. */
+    List<String> differencesFrom(ConfiguredCluster second) {
+        Map<String, String> writtenA = valuesOf(config);
+        Map<String, String> writtenB = valuesOf(second.config);
+        Map<String, String> measuredA = comparedValues();
+        Map<String, String> measuredB = second.comparedValues();
+        List<String> lines = new ArrayList<>();
+        measuredA.forEach((key, value) -> {
+            if (!value.equals(measuredB.get(key))) {
+                lines.add(key + " is " + value + " in A, and " + measuredB.get(key) + " in B");
+            } else if (!Objects.equals(writtenA.get(key), writtenB.get(key))) {
+                lines.add(key + " differs, but the benchmark replaces it");
+            }
+        });
+        if (measuredA.equals(measuredB)) {
+            lines.add("A and B differ in no key that the benchmark uses");
+        }
+        return lines;
+    }
+
+    /** Those that the benchmark replaces are the same for every file. */
+    private Map<String, String> comparedValues() {
+        Map<String, String> values = measuredValues();
         values.put("balsa.cluster.members", nodes() + " voters");
-        values.put("balsa.security.mode", hasTls() ? "require" : "off");
+        values.put(LOOPBACK_MTU, "udp.mtu");
         return values;
+    }
+
+    private Map<String, String> measuredValues() {
+        Map<String, String> values = valuesOf(settings("").over(inOneJvm(), 1, List.of("127.0.0.1:1"), Path.of("")));
+        values.put("balsa.security.mode", hasTls() ? "\"require\"" : "\"off\"");
+        return values;
+    }
+
+    private static Map<String, String> valuesOf(BalsaConfig config) {
+        return config.settings().stream()
+                .collect(Collectors.toMap(Setting::key, Setting::value, (first, _) -> first, TreeMap::new));
     }
 
     String describe() {

@@ -10,17 +10,16 @@ import org.HdrHistogram.Histogram;
  * @param loads one for each rate, and then the peak
  * @param isWarm whether the warm-up came to an end
  * @param elections how far the term rose after the warm-up
- * @param rejection the text of the first rejection; empty if there was none
  */
-record ForkResult(List<Load> loads, boolean isWarm, long elections, String rejection) {
+record ForkResult(List<Load> loads, boolean isWarm, long elections) {
     static final List<Double> PERCENTILES = List.of(50.0, 99.0, 99.9);
 
     /**
-     * @param perSecond commands that were answered
+     * @param perSecond calls that were answered
      * @param latenciesUs at the {@link #PERCENTILES}
      * @param stagesUs by the name of each stage, in their order: the time from the call at the same percentiles. Empty where no command
      *     reached the stage
-     * @param failure the reason of the last failed command; empty if none failed
+     * @param failure the reason of the last failed call; empty if none failed
      */
     record Load(
             double perSecond,
@@ -28,11 +27,23 @@ record ForkResult(List<Load> loads, boolean isWarm, long elections, String rejec
             Map<String, List<Double>> stagesUs,
             long failed,
             String failure,
-            long rejected) {}
+            List<Answers> answers) {}
 
     /**
-     * The {@link #PERCENTILES} of so many commands, in microseconds. Those that the histogram lacks count as infinitely slow: to leave out
-     * the commands that failed or were never sent would hide an overload.
+     * The replies to the commands of a load, or to its queries.
+     *
+     * @param call "command" or "query"
+     * @param rejected by a typed state machine. They are among the {@code count}
+     * @param rejection the text of the first of those
+     */
+    record Answers(String call, long count, long rejected, String rejection, Kinds kinds) {}
+
+    /** @param isSampled whether the counts are estimates */
+    record Kinds(Map<String, Long> counts, boolean isSampled) {}
+
+    /**
+     * The {@link #PERCENTILES} of so many calls, in microseconds. Those that the histogram lacks count as infinitely slow: to leave out
+     * the calls that failed or were never sent would hide an overload.
      */
     static List<Double> percentilesUs(Histogram answeredNs, long due) {
         long answered = answeredNs.getTotalCount();

@@ -1,10 +1,12 @@
 package io.balsa.benchmarks.cluster;
 
 import io.balsa.benchmarks.command.ReportFiles;
+import io.balsa.benchmarks.load.Connector;
 import io.balsa.benchmarks.load.LoadClient;
 import io.balsa.benchmarks.load.Measured;
 import io.balsa.benchmarks.load.Pace;
 import io.balsa.benchmarks.load.Plateau;
+import io.balsa.benchmarks.load.ReadMix;
 import io.balsa.benchmarks.load.WarmUp;
 import io.balsa.benchmarks.machine.Directories;
 import io.balsa.benchmarks.peer.Spec;
@@ -64,15 +66,27 @@ public class ServiceBenchmark {
     @Param("")
     private String commands;
 
-    /** Bytes of a command of zeros. */
+    /** The class that makes the queries; empty for zeros. */
+    @Param("")
+    private String queries;
+
+    /** The percentage of calls that are queries. */
+    @Param("0")
+    private int reads;
+
+    /** A {@link CallerPlace}. */
+    @Param("leader")
+    private String place;
+
+    /** Bytes of a call of zeros. */
     @Param("256")
     private int payload;
 
-    /** Commands per second, with spaces between. */
+    /** Calls per second, with spaces between. */
     @Param("1000 10000")
     private String rates;
 
-    /** Commands in flight at the peak. */
+    /** Calls in flight at the peak. */
     @Param("4096")
     private int window;
 
@@ -99,14 +113,14 @@ public class ServiceBenchmark {
                 .toList();
         ConfiguredCluster configured =
                 config.isEmpty() ? ConfiguredCluster.ofDefaults() : ConfiguredCluster.load(Path.of(config));
-        service = new UserService(classPath, machine, commands, payload);
+        service = new UserService(classPath, machine, commands, queries, payload);
         directory = Directories.temporary("commit");
         Spec caller = new Spec("balanced", true, payload, directory, "");
         try (var _ = new ContextLoader(getClass().getClassLoader())) {
             cluster = BalsaCluster.start(caller, configured.nodes(), configured::at, service::nextMachine);
         }
-        client =
-                new LoadClient(cluster, Long.BYTES, replies -> session = new ServiceSession(cluster, service, replies));
+        Connector own = replies -> session = new ServiceSession(cluster, CallerPlace.of(place), service, replies);
+        client = new LoadClient(cluster, Long.BYTES, reads == 0 ? own : replies -> new ReadMix(reads, own, replies));
     }
 
     @Benchmark
@@ -118,6 +132,7 @@ public class ServiceBenchmark {
                 Duration limit = time.multipliedBy(Plateau.MOST_WARMUPS);
                 isWarm = WarmUp.run(cluster, client, paces, (int) time.toSeconds(), limit);
                 awaitRest();
+                var _ = session.takeAnswers();
             } else {
                 loads.add(measure(paces.get(loads.size() % paces.size()), time.toNanos()));
             }
@@ -130,7 +145,6 @@ public class ServiceBenchmark {
     private ForkResult.Load measure(Pace pace, long ns) throws IOException, InterruptedException {
         long term = cluster.term();
         long failedBefore = session.failed();
-        long rejectedBefore = session.rejected();
         Map<String, Histogram> before = stages();
 
         Measured measured = client.run(pace, ns);
@@ -138,10 +152,12 @@ public class ServiceBenchmark {
         awaitRest();
         elections += cluster.term() - term;
         long failed = session.failed() - failedBefore;
-        long rejected = session.rejected() - rejectedBefore;
-        if (rejected > 0 && rejected == measured.commands() - failed) {
-            throw new IllegalArgumentException("the state machine rejected every command, first with \""
-                    + session.firstRejection() + "\"; make commands that it accepts");
+        List<ForkResult.Answers> answers = session.takeAnswers();
+        for (ForkResult.Answers to : answers) {
+            if (to.rejected() > 0 && to.rejected() == to.count()) {
+                throw new IllegalArgumentException("the state machine rejected every " + to.call() + ", first with \""
+                        + to.rejection() + "\"; make calls that it accepts");
+            }
         }
         Map<String, List<Double>> stagesUs = new LinkedHashMap<>();
         stages().forEach((stage, times) -> {
@@ -157,7 +173,7 @@ public class ServiceBenchmark {
                 stagesUs,
                 failed,
                 failed == 0 ? "" : session.lastFailure(),
-                rejected);
+                answers);
     }
 
     /** Commands that have timed out are still applied, and would delay the next load. */
@@ -185,7 +201,7 @@ public class ServiceBenchmark {
     @TearDown
     public void report() throws IOException {
         close();
-        ForkResult result = new ForkResult(loads, isWarm, elections, session.firstRejection());
+        ForkResult result = new ForkResult(loads, isWarm, elections);
         if (report.isEmpty()) {
             System.out.println(result);
         } else {

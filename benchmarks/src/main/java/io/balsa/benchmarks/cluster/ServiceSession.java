@@ -14,72 +14,45 @@ import java.util.function.LongFunction;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Submits a service's own commands on the leader's node, in place of the sender's. A command that fails is counted, and the load goes on. */
-final class ServiceSession implements Session, OutcomeHandler {
+/**
+ * Makes a service's own calls in place of the sender's, on the callers' nodes in turn. A call that fails is counted, and the load goes on.
+ */
+final class ServiceSession implements Session {
     private final List<RaftNode> nodes;
-    private final RaftNode caller;
-    private final LongFunction<byte[]> commands;
+    private final List<RaftNode> callers;
     private final boolean isTyped;
     private final Replies replies;
-    private final UnsafeBuffer command = new UnsafeBuffer();
+    private final Calls commands;
+    private final Calls queries;
     private final AtomicLong failed = new AtomicLong();
-    private final AtomicLong rejected = new AtomicLong();
     private volatile String lastFailure = "";
-    private volatile String firstRejection = "";
-
-    /** The number of the command in the buffer. A command that is refused is offered again, and must not be made twice. */
-    private long made = -1;
-
     private long failedAtLastCheck;
 
-    ServiceSession(BalsaCluster cluster, UserService service, Replies replies) {
+    ServiceSession(BalsaCluster cluster, CallerPlace place, UserService service, Replies replies) {
         this.nodes = cluster.nodes();
-        this.caller = cluster.leader();
-        this.commands = service.commands();
-        this.isTyped = service.isTyped();
+        this.callers = place.among(nodes, cluster.leader());
+        this.isTyped = service.types() != null;
         this.replies = replies;
+        this.commands = new Calls("command", service.commands(), new ReplyKinds(service.types()));
+        this.queries = new Calls("query", service.queries(), new ReplyKinds(service.types()));
     }
 
     @Override
     public boolean offer(DirectBuffer token, int length) {
         long number = token.getLong(0, ByteOrder.LITTLE_ENDIAN);
-        if (number != made) {
-            command.wrap(commands.apply(number));
-            made = number;
-        }
-        return caller.submit(command, 0, command.capacity(), number, this);
+        DirectBuffer command = commands.make(number);
+        return commands.count(caller(number).submit(command, 0, command.capacity(), number, commands));
     }
 
     @Override
-    public void onApplied(long number, long index, DirectBuffer result, int offset, int length) {
-        if (isTyped
-                && length > 0
-                && result.getByte(offset) == CommandStream.REJECTED
-                && rejected.getAndIncrement() == 0) {
-            firstRejection = result.getStringWithoutLengthUtf8(offset + 1, length - 1);
-        }
-        replies.onReply(number);
+    public boolean offerRead(DirectBuffer token, int length) {
+        long number = token.getLong(0, ByteOrder.LITTLE_ENDIAN);
+        DirectBuffer query = queries.make(number);
+        return queries.count(caller(number).query(query, 0, query.capacity(), number, queries));
     }
 
-    @Override
-    public void onResultTooLong(long number, long index, long length) {
-        fail("a result that is too long");
-    }
-
-    @Override
-    public void onNotAppended(long number, Reason reason) {
-        fail(reason.name());
-    }
-
-    @Override
-    public void onUnknown(long number, Reason reason) {
-        fail(reason.name());
-    }
-
-    private void fail(String reason) {
-        lastFailure = reason;
-        failed.incrementAndGet();
-        replies.onToleratedFailure(reason);
+    private RaftNode caller(long token) {
+        return callers.get((int) (token % callers.size()));
     }
 
     @Override
@@ -112,7 +85,7 @@ final class ServiceSession implements Session, OutcomeHandler {
         }
     }
 
-    /** Commands that were not answered with a result, ever. */
+    /** Calls that were not answered with a result, ever. */
     long failed() {
         return failed.get();
     }
@@ -121,13 +94,9 @@ final class ServiceSession implements Session, OutcomeHandler {
         return lastFailure;
     }
 
-    /** Commands that a typed state machine rejected, ever. They are committed and answered, but not applied. */
-    long rejected() {
-        return rejected.get();
-    }
-
-    String firstRejection() {
-        return firstRejection;
+    /** What became of the commands, and of the queries, since the last call. No call may be in flight. */
+    List<ForkResult.Answers> takeAnswers() {
+        return List.of(commands.take(), queries.take());
     }
 
     @Override
@@ -137,4 +106,79 @@ final class ServiceSession implements Session, OutcomeHandler {
 
     @Override
     public void close() {}
+
+    /** The commands, or the queries. Each have their own numbers, which have no gaps. */
+    private final class Calls implements OutcomeHandler {
+        private final String name;
+        private final LongFunction<byte[]> maker;
+        private final ReplyKinds kinds;
+        private final UnsafeBuffer call = new UnsafeBuffer();
+        private final AtomicLong unanswered = new AtomicLong();
+        private final AtomicLong rejected = new AtomicLong();
+        private volatile String firstRejection = "";
+        private long nextNumber;
+        private long sent;
+
+        /** The token of the call in the buffer. A call that is refused is offered again, and must not be made twice. */
+        private long made = -1;
+
+        Calls(String name, LongFunction<byte[]> maker, ReplyKinds kinds) {
+            this.name = name;
+            this.maker = maker;
+            this.kinds = kinds;
+        }
+
+        DirectBuffer make(long token) {
+            if (token != made) {
+                call.wrap(maker.apply(nextNumber++));
+                made = token;
+            }
+            return call;
+        }
+
+        boolean count(boolean isSent) {
+            sent += isSent ? 1 : 0;
+            return isSent;
+        }
+
+        ForkResult.Answers take() {
+            long answered = sent - unanswered.getAndSet(0);
+            sent = 0;
+            return new ForkResult.Answers(name, answered, rejected.getAndSet(0), firstRejection, kinds.take());
+        }
+
+        @Override
+        public void onApplied(long token, long index, DirectBuffer result, int offset, int length) {
+            if (isTyped
+                    && length > 0
+                    && result.getByte(offset) == CommandStream.REJECTED
+                    && rejected.getAndIncrement() == 0) {
+                firstRejection = result.getStringWithoutLengthUtf8(offset + 1, length - 1);
+            }
+            kinds.add(token, result, offset, length);
+            replies.onReply(token);
+        }
+
+        @Override
+        public void onResultTooLong(long token, long index, long length) {
+            fail("a result that is too long");
+        }
+
+        @Override
+        public void onNotAppended(long token, Reason reason) {
+            fail(reason.name());
+        }
+
+        @Override
+        public void onUnknown(long token, Reason reason) {
+            fail(reason.name());
+        }
+
+        private void fail(String reason) {
+            lastFailure = reason;
+            unanswered.incrementAndGet();
+            failed.incrementAndGet();
+            replies.onToleratedFailure(reason);
+        }
+    }
 }

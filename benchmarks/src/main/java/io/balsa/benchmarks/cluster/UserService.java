@@ -1,6 +1,7 @@
 package io.balsa.benchmarks.cluster;
 
 import io.balsa.api.StateMachine;
+import io.balsa.api.TypeInspector;
 import io.balsa.cli.command.StateMachineLoader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +14,7 @@ import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine and the commands that {@code bench commit} measures: a user's classes, or else a {@link Counter}. Each instance has its
+ * The state machine and the calls that {@code bench commit} measures: a user's classes, or else a {@link Counter}. Each instance has its
  * own class loader, so that replicas share no static field. One thread.
  */
 final class UserService implements AutoCloseable {
@@ -21,14 +22,16 @@ final class UserService implements AutoCloseable {
     private final String classPath;
     private final String machineName;
     private final String commandsName;
+    private final String queriesName;
     private final int payload;
-    private boolean isTyped;
+    private @Nullable TypeInspector types;
 
-    /** The names are as for {@link StateMachineLoader#of}. If they are empty, a counter gets commands of {@code payload} bytes. */
-    UserService(String classPath, String machineName, String commandsName, int payload) {
+    /** The names are as for {@link StateMachineLoader#of}. If they are empty, a counter gets calls of {@code payload} bytes. */
+    UserService(String classPath, String machineName, String commandsName, String queriesName, int payload) {
         this.classPath = classPath;
         this.machineName = machineName;
         this.commandsName = commandsName;
+        this.queriesName = queriesName;
         this.payload = payload;
     }
 
@@ -42,41 +45,51 @@ final class UserService implements AutoCloseable {
         }
         StateMachineLoader loader = loader(machineName);
         StateMachine machine = loader.create();
-        isTyped = machine.typeInspector() != null;
+        types = machine.typeInspector();
         Thread.currentThread().setContextClassLoader(new EngineFirstLoader(loader));
         return machine;
     }
 
-    /** Known once there is a state machine. */
-    boolean isTyped() {
-        return isTyped;
+    /** Null for a service of bytes. Known once there is a state machine. */
+    @Nullable
+    TypeInspector types() {
+        return types;
     }
 
     /** Makes the command with each number. It throws an {@link IllegalArgumentException} if the user's class fails. */
     LongFunction<byte[]> commands() {
-        if (commandsName.isEmpty()) {
+        return calls(commandsName, "command", "encodeCommand");
+    }
+
+    /** As {@link #commands}. */
+    LongFunction<byte[]> queries() {
+        return calls(queriesName, "query", "encodeQuery");
+    }
+
+    private LongFunction<byte[]> calls(String name, String what, String encoder) {
+        if (name.isEmpty()) {
             byte[] zeros = new byte[payload];
             return _ -> zeros;
         }
-        LongFunction<?> commands = loader(commandsName).create(LongFunction.class, "LongFunction<byte[]>");
+        LongFunction<?> calls = loader(name).create(LongFunction.class, "LongFunction<byte[]>");
         return number -> {
-            Object command;
+            Object call;
             try {
-                command = commands.apply(number);
+                call = calls.apply(number);
             } catch (Throwable e) {
                 // Without the cause, whose class the JVM that started this one does not have.
-                throw new IllegalArgumentException(commandsName + " could not make command " + number + ": " + e);
+                throw new IllegalArgumentException(name + " could not make " + what + " " + number + ": " + e);
             }
-            if (command instanceof byte[] bytes) {
+            if (call instanceof byte[] bytes) {
                 return bytes;
             }
-            throw new IllegalArgumentException(commandsName + " returned " + typeOf(command) + " for command " + number
-                    + "; return a byte[], which Protocol.encodeCommand makes of a typed command");
+            throw new IllegalArgumentException(name + " returned " + typeOf(call) + " for " + what + " " + number
+                    + "; return a byte[], which Protocol." + encoder + " makes of a typed " + what);
         };
     }
 
-    private static String typeOf(@Nullable Object command) {
-        return command == null ? "null" : "a " + command.getClass().getName();
+    private static String typeOf(@Nullable Object call) {
+        return call == null ? "null" : "a " + call.getClass().getName();
     }
 
     private StateMachineLoader loader(String name) {

@@ -10,7 +10,7 @@ import org.agrona.collections.Hashing;
 /**
  * Sends a share of the generator's calls as linearizable reads, and checks that each reflects the commands that were acknowledged before it.
  */
-final class ReadMix implements Session {
+public final class ReadMix implements Session {
     private final int percent;
     private final Session session;
     private final AtomicLong acknowledged = new AtomicLong();
@@ -20,7 +20,7 @@ final class ReadMix implements Session {
 
     private long reads;
 
-    ReadMix(int percent, Connector connector, Replies replies) throws Exception {
+    public ReadMix(int percent, Connector connector, Replies replies) throws Exception {
         this.percent = percent;
         this.session = connector.connect(new CheckedReplies(replies));
     }
@@ -107,6 +107,11 @@ final class ReadMix implements Session {
         @Override
         public void onFailure(String why) {
             replies.onFailure(why);
+        }
+
+        @Override
+        public void onToleratedFailure(String why) {
+            replies.onToleratedFailure(why);
         }
 
         @Override

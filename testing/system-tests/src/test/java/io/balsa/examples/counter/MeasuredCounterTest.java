@@ -50,6 +50,7 @@ class MeasuredCounterTest {
                 .containsPattern("(?m)^ +200 +A +[1-9].*\n +200 +B +[1-9].*\n +B/A +\\d")
                 .containsPattern("(?m)^ +peak +A +[1-9].*\n +peak +B +[1-9].*\n +B/A +\\d")
                 .containsPattern("(?m)^ +200 +p50 B( +[\\d,]+){8}$")
+                .containsPattern("(?m)^ +200 +B +[\\d,]+ +command: ")
                 .doesNotContain("rejected");
         assertThat(project.resolve("data")).doesNotExist();
     }
