@@ -67,6 +67,11 @@ final class Observers {
         }
     }
 
+    void onFailure(Simulation simulation, Step step) {
+        ofSteps.forEach(observer -> observer.onFailure(simulation, step));
+        ofBusySteps.forEach(observer -> observer.onFailure(simulation, step));
+    }
+
     /** A node is about to begin: what it does until then is told after its start. */
     void beforeStart(Node node) {
         early.put(node.id(), new ArrayList<>());

@@ -237,6 +237,15 @@ public final class Simulation implements AutoCloseable {
         step.end();
     }
 
+    /**
+     * Lets the observers see the cluster after a failure, which may have interrupted a step.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public void reportFailure() {
+        observers.onFailure(this, step);
+    }
+
     /** Advances virtual time by a duration. */
     public void advance(Duration duration) {
         advanceTo(time.nowNs() + duration.toNanos());

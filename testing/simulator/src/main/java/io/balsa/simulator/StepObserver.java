@@ -11,6 +11,14 @@ public interface StepObserver {
      */
     void afterStep(Simulation simulation, Step step);
 
+    /**
+     * A failure ends the run. The cluster is still as the failure left it.
+     *
+     * @param step the latest, for which {@link #afterStep} may not have been called
+     * @hidden Internal, not part of the API.
+     */
+    default void onFailure(Simulation simulation, Step step) {}
+
     /** Whether it skips {@linkplain Step#isQuiet quiet} steps, which are the majority. Read once; must not change. */
     default boolean skipsQuietSteps() {
         return false;

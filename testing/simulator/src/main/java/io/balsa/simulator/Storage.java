@@ -190,6 +190,15 @@ public final class Storage {
         faults.full(true);
     }
 
+    /**
+     * Whether the disk is full since {@link #fill}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    public boolean isFilled() {
+        return faults.isFull();
+    }
+
     /** There is room again. */
     public void empty() {
         faults.full(false);

@@ -71,7 +71,7 @@ public final class DiskFaults {
         isFull = full;
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return isFull;
     }
 

@@ -148,6 +148,7 @@ public final class Run {
                 }
             } catch (RuntimeException | AssertionError e) {
                 failure = failureOf(e);
+                simulation.reportFailure();
             }
             all.forEach(played -> tally.judgements().add(played.judgements));
             return new Result(plan, failure, simulation.traceHash() ^ mistakeHash, simulation.nowNs(), tally);

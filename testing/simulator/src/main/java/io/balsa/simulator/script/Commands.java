@@ -1,6 +1,7 @@
 package io.balsa.simulator.script;
 
 import io.balsa.config.Spelling;
+import io.balsa.simulator.BrokenNodeException;
 import io.balsa.simulator.Divergences;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
@@ -61,6 +62,11 @@ final class Commands implements AutoCloseable {
             follow(words);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(e.getMessage() + " (usage: " + usage.text() + ")", e);
+        } catch (AssertionError | BrokenNodeException failure) {
+            if (simulation != null) {
+                simulation.reportFailure();
+            }
+            throw failure;
         }
     }
 
@@ -104,9 +110,9 @@ final class Commands implements AutoCloseable {
         Checkers.all(begun);
         spectator.onCluster(begun);
         members.begin(begun);
+        simulation = begun;
         // Every node has started its timers, and nobody's has expired.
         begun.advance(A_MOMENT);
-        simulation = begun;
     }
 
     private boolean ofTime(Simulation present, Words words) {
