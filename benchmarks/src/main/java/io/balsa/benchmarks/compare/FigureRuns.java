@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
-import java.util.function.DoubleBinaryOperator;
 
 /**
  * The saved runs of one system in some {@link FigureRow}s, as named values: a column of a table.
@@ -43,6 +42,7 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
     static final String NONE = "–";
     static final String ACCOUNTS = "accounts";
     static final String RATE = "rate";
+    static final String COLD_RATE = "cold throughput";
 
     private static final String CHANGES = "changes of leader";
     private static final String COMPILING = WarmUp.STILL_COMPILING;
@@ -106,7 +106,7 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
 
     private static FindingsReport.Found cold(LoadReport report) {
         return new FindingsReport.Found(
-                Map.of(FAILED, 0.0, "cold throughput", report.paces().getFirst().throughput()), Map.of());
+                Map.of(FAILED, 0.0, COLD_RATE, report.paces().getFirst().throughput()), Map.of());
     }
 
     private static FindingsReport.Found findings(FindingsReport report) {
@@ -142,7 +142,7 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
         Map<String, Double> values = new HashMap<>(Map.of(FAILED, 0.0));
         report.paces().forEach(pace -> add(values, pace.pace(), pace));
         report.besideIdle().forEach(pace -> add(values, "idle " + pace.pace(), pace));
-        Optional.ofNullable(report.cold()).ifPresent(cold -> values.put("cold throughput", cold.throughput()));
+        Optional.ofNullable(report.cold()).ifPresent(cold -> values.put(COLD_RATE, cold.throughput()));
         LoadReport.Idle idle = report.idle();
         if (idle != null) {
             values.put("idle nodes", idle.nodesPercent());
@@ -211,26 +211,15 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
         return text(ratios(other, name));
     }
 
-    /** The ratio of each pair of runs. */
-    List<Double> ratios(FigureRuns other, String name) {
-        return pairs(other, name, (own, theirs) -> theirs > 0 ? own / theirs : Double.NaN);
-    }
-
-    /** Whether this system has the worse value in the median pair. A pair in which the other has 0 counts too. */
-    boolean isBehind(FigureRuns other, String name) {
-        List<Double> ratios = pairs(other, name, (own, theirs) -> own == theirs ? 1 : own / theirs);
-        return !ratios.isEmpty() && cost(name, Spread.of(ratios).median()) > cost(name, 1);
-    }
-
-    /** The ratio of each pair, except where that is NaN. */
-    private List<Double> pairs(FigureRuns other, String name, DoubleBinaryOperator ratio) {
+    /** The ratio of each pair of runs, except where the other has 0. */
+    private List<Double> ratios(FigureRuns other, String name) {
         Map<String, FindingsReport.Found> rivals = other.best(name);
         List<Double> ratios = new ArrayList<>();
         best(name).forEach((pair, own) -> {
             if (own.values().get(name) instanceof Double value
                     && rivals.get(pair) instanceof FindingsReport.Found rival
                     && rival.values().get(name) instanceof Double theirs) {
-                ratios.add(ratio.applyAsDouble(value, theirs));
+                ratios.add(theirs > 0 ? value / theirs : Double.NaN);
             }
         });
         ratios.removeIf(value -> value.isNaN());
@@ -238,7 +227,11 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
     }
 
     private static double cost(String name, double value) {
-        return name.endsWith("throughput") || name.endsWith("commands/s") ? -value : value;
+        return isRate(name) ? -value : value;
+    }
+
+    static boolean isRate(String name) {
+        return name.endsWith("throughput") || name.endsWith("commands/s");
     }
 
     /** The runs of the mode with the best median of that value; empty if none has it. */
@@ -269,8 +262,12 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
         return aborted > 0 || !values(runs(), FAILED).isEmpty();
     }
 
-    boolean hasFailures() {
-        return aborted > 0 || values(runs(), FAILED).stream().anyMatch(count -> count != 0);
+    /** In all runs. An aborted run, and one that stopped at its first failed command, count as one. */
+    double leastFailures() {
+        return aborted
+                + values(runs(), FAILED).stream()
+                        .mapToDouble(count -> count.isNaN() ? 1 : count)
+                        .sum();
     }
 
     /** The sum of all runs, because a median would hide the one that went wrong. */
@@ -301,6 +298,11 @@ record FigureRuns(String title, Map<String, Map<String, FindingsReport.Found>> b
         return number(values(runs(), CHANGES).stream()
                 .mapToDouble(Double::doubleValue)
                 .sum());
+    }
+
+    /** The value that {@link #number} shows. */
+    static double rounded(double value) {
+        return Double.isFinite(value) ? BigDecimal.valueOf(value).round(DIGITS).doubleValue() : value;
     }
 
     /** With three significant digits. */

@@ -64,9 +64,7 @@ record FigureTable(String page, String name, String title, List<Column> columns,
 
     static final FigureTable LEDGER =
             new FigureTable(PERFORMANCE, "ledger", "ten million accounts", both(Part.LEDGER), LEDGER_LINES + """
-                commands/s over a minute with automatic snapshots, one run = sustained, commands/s
-                in the median second of that minute = sustained, median second
-                in its slowest second = sustained, slowest second
+                commands/s in each second of a minute with automatic snapshots, one run = sustained, commands/s
                 snapshots of each node in that minute = sustained, snapshots/node
                 processor time of all processes in that minute, µs per command = sustained, cpu us/command
                 """);
@@ -251,15 +249,23 @@ record FigureTable(String page, String name, String title, List<Column> columns,
         return lines.lines().map(line -> line.split(" = ", 2));
     }
 
-    /** The lines in which Balsa is behind its rival. */
-    List<String> lost(Path directory) throws IOException {
+    /** The lines that compare Balsa with its rival, after one for failed commands if Balsa had any. */
+    List<HeadlineRow> compared(Path directory) throws IOException {
         List<FigureRuns> all = read(directory);
-        Stream<String> behind = labelsAndNames()
+        FigureRuns ours = all.getFirst();
+        FigureRuns rival = all.getLast();
+        List<HeadlineRow> rows = new ArrayList<>();
+        if (ours.leastFailures() > 0) {
+            rows.add(new HeadlineRow(
+                    title + ": failed commands in all runs, at least",
+                    FigureRuns.FAILED,
+                    ours.leastFailures(),
+                    rival.leastFailures()));
+        }
+        labelsAndNames()
                 .filter(line -> !line[1].equals(NO_COMPARISON))
-                .filter(line -> all.getFirst().isBehind(all.getLast(), line[1]))
-                .map(line -> line[0].replaceFirst(", .*", ""));
-        return Stream.concat(behind, all.getFirst().hasFailures() ? Stream.of("failed commands") : Stream.empty())
-                .toList();
+                .forEach(line -> rows.add(HeadlineRow.of(title + ": " + line[0], line[1], ours, rival)));
+        return rows;
     }
 
     private String line(String label, List<FigureRuns> all, Function<FigureRuns, String> cell, String ratio) {

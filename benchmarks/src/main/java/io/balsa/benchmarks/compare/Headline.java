@@ -1,15 +1,14 @@
 package io.balsa.benchmarks.compare;
 
-import io.balsa.benchmarks.command.Spread;
 import io.balsa.benchmarks.compare.FigureRow.Part;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.OptionalDouble;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The README's figures. Its sentences about them are generated too, because one in the page would outlive the run that it describes. */
 record Headline(Path directory, Figures.Setup setup) {
@@ -18,103 +17,70 @@ record Headline(Path directory, Figures.Setup setup) {
     static final String RATIO = "ratio";
 
     private static final String PEAK = "window-4096 throughput";
-    private static final String ALONE = "window-1 p50";
 
-    /** The sentence of the first screen, with the range of the loads that have syncs. Empty if no load has a pair of runs. */
+    /** The sentence of the first screen, with the lowest ratio of the table's rates. Empty if no load has both systems. */
     String ratio() throws IOException {
-        List<Double> medians = new ArrayList<>();
-        for (Part part : List.of(Part.LEDGER, Part.LEDGER_UUID, Part.DEFAULT)) {
-            List<Double> ratios = ours(part).ratios(rival(part), part == Part.DEFAULT ? PEAK : "commands/s");
-            if (!ratios.isEmpty()) {
-                medians.add(Spread.of(ratios).median());
-            }
-        }
-        if (medians.isEmpty()) {
-            return "";
-        }
-        String least = String.format(Locale.ROOT, "%.1f", Spread.of(medians).least());
-        String most = String.format(Locale.ROOT, "%.1f", Spread.of(medians).most());
-        return """
-            With `fsync`, Balsa commits [%s times as many commands per second as Aeron Cluster](#why-balsa), measured without TLS on one machine with %s.
-            """.formatted(least.equals(most) ? most : least + " to " + most, setup.processors());
+        List<HeadlineRow> rates = rows().stream().filter(HeadlineRow::isRate).toList();
+        Optional<String> warm = lowest(rates.stream().filter(row -> !row.isCold()));
+        String cold = lowest(rates.stream().filter(HeadlineRow::isCold))
+                .map(", and %s times as many in the first ten seconds"::formatted)
+                .orElse("");
+        return warm.map(ratio -> """
+            On one machine with %s, Balsa commits [at least %s times as many commands per second as Aeron Cluster](#performance) once the JVMs are warm%s.
+            """.formatted(setup.processors(), ratio, cold)).orElse("");
     }
 
-    /** The table of medians, the machine, and the comparisons that Balsa loses. */
+    private static Optional<String> lowest(Stream<HeadlineRow> rows) {
+        return rows.map(HeadlineRow::ratio)
+                .filter(Double::isFinite)
+                .min(Comparator.naturalOrder())
+                .map(FigureRuns::number);
+    }
+
+    /** The table, and how to read it. */
     String markdown() throws IOException {
         return """
-            | medians, with `fsync` | Balsa %s | Aeron Cluster %s |
-            |---|---|---|
-            | commands of 256 bytes per second | %s, and %s with TLS | %s |
-            %s%s%s%s%s
-            Three nodes and a client shared %s and one disk, and Aeron Cluster is designed for a processor per thread, so expect other ratios on larger machines.
-            %s\
+            | medians, with `fsync` | Balsa %s | Aeron Cluster %s | ratio |
+            |---|---|---|---|
+            %s
+            Bold ratios are losses: each [comparison](%s) in which Balsa is behind has a row for its largest one.
+            Three nodes and a client shared %s and one disk. Aeron Cluster is designed for a processor per thread, so expect other ratios on larger machines.
             """.formatted(
                         setup.version(),
                         setup.rivalVersion(),
-                        median(ours(Part.DEFAULT), PEAK),
-                        median(ours(Part.TLS), PEAK),
-                        median(rival(Part.DEFAULT), PEAK),
-                        latencyLines("remote", Part.DEFAULT),
-                        latencyLines("embedded", Part.EMBEDDED),
-                        ledgerLine("longest latency through a snapshot, ms", "through a snapshot, max ms"),
-                        ledgerLine("heap, MiB", "heap, MiB"),
-                        ledgerLine("restart of a follower, s", "restart, s"),
-                        setup.processors(),
-                        losses());
+                        rows().stream().map(HeadlineRow::markdown).collect(Collectors.joining()),
+                        FigureTable.PERFORMANCE,
+                        setup.processors());
     }
 
-    private String latencyLines(String place, Part part) throws IOException {
-        FigureRuns ours = ours(part);
-        FigureRuns rival = rival(part);
-        return """
-            | %1$s commit latency, one in flight: p50, ms | %2$s | %3$s |
-            | %1$s, at 20,000/s: p50 and p99, ms | %4$s | %5$s |
-            """.formatted(place, median(ours, ALONE), median(rival, ALONE), atRate(ours), atRate(rival));
-    }
-
-    private static String atRate(FigureRuns runs) {
-        return median(runs, "rate-20000 p50") + " and " + median(runs, "rate-20000 p99");
-    }
-
-    private String ledgerLine(String label, String name) throws IOException {
-        return "| ledger: " + label + " | " + median(ours(Part.LEDGER), name) + " | " + median(rival(Part.LEDGER), name)
-                + " |\n";
-    }
-
-    private static String median(FigureRuns runs, String name) {
-        OptionalDouble median = runs.median(name);
-        return median.isPresent() ? FigureRuns.number(median.getAsDouble()) : FigureRuns.NONE;
-    }
-
-    private FigureRuns ours(Part part) throws IOException {
-        return FigureRuns.read(directory, List.of(part), Results.OURS, "");
-    }
-
-    private FigureRuns rival(Part part) throws IOException {
-        return FigureRuns.read(directory, List.of(part), FigureRow.AERON, "");
-    }
-
-    /** Tables with the same losses are named together. */
-    private String losses() throws IOException {
-        Map<List<String>, List<String>> titles = new LinkedHashMap<>();
+    private List<HeadlineRow> rows() throws IOException {
+        List<HeadlineRow> rows = new ArrayList<>(List.of(
+                row("256 bytes: commands/s", Part.DEFAULT, Part.DEFAULT, PEAK),
+                row("the same, Balsa with TLS and Aeron Cluster without", Part.TLS, Part.DEFAULT, PEAK),
+                row("256 bytes: p50 with one in flight, ms", Part.DEFAULT, Part.DEFAULT, "window-1 p50"),
+                row("ten million accounts: commands/s between snapshots", Part.LEDGER, Part.LEDGER, "commands/s"),
+                row("a million accounts with `UUID`s: the same", Part.LEDGER_UUID, Part.LEDGER_UUID, "commands/s"),
+                row(
+                        "ten million accounts: longest latency through a snapshot, ms",
+                        Part.LEDGER,
+                        Part.LEDGER,
+                        "through a snapshot, max ms")));
         for (FigureTable table : FigureTable.ALL) {
             if (table.page().equals(FigureTable.PERFORMANCE) && table.hasRival()) {
-                titles.computeIfAbsent(table.lost(directory), _ -> new ArrayList<>())
-                        .add(table.title());
+                HeadlineRow.largestLoss(table.compared(directory))
+                        .filter(loss -> rows.stream().noneMatch(loss::hasFiguresOf))
+                        .ifPresent(rows::add);
             }
         }
-        titles.computeIfAbsent(OverloadTable.read(directory).lost(), _ -> new ArrayList<>())
-                .add("the sweep of overload");
-        List<String> items = titles.entrySet().stream()
-                .filter(entry -> !entry.getKey().isEmpty())
-                .map(entry -> "- " + listed(entry.getKey()) + " (" + String.join("; ", entry.getValue()) + ")\n")
-                .toList();
-        return "Of [all comparisons](" + FigureTable.PERFORMANCE + "), Balsa loses "
-                + (items.isEmpty() ? "none.\n" : "in these:\n\n" + String.join("", items));
+        HeadlineRow.largestLoss(OverloadTable.read(directory).differences()).ifPresent(rows::add);
+        return rows;
     }
 
-    private static String listed(List<String> items) {
-        String others = String.join(", ", items.subList(0, items.size() - 1));
-        return others.isEmpty() ? items.getLast() : others + " and " + items.getLast();
+    private HeadlineRow row(String label, Part ours, Part theirs, String name) throws IOException {
+        return HeadlineRow.of(
+                label,
+                name,
+                FigureRuns.read(directory, List.of(ours), Results.OURS, ""),
+                FigureRuns.read(directory, List.of(theirs), FigureRow.AERON, ""));
     }
 }

@@ -26,14 +26,12 @@ final class OverloadChart {
         Chart answered = new Chart(title, OFFERED, "calls answered in time, per second");
         answered.linear();
         Chart latency = new Chart(
-                "Latency of the load, and of a light bystander",
-                OFFERED,
-                "median of the calls answered in time, in ms");
+                "Latency of the load, and of a light client", OFFERED, "median of the calls answered in time, in ms");
         for (Sweep sweep : sweeps) {
             answered.add(sweep.system(), points(sweep, rate -> rate.load().answeredPerSec()));
             latency.add(sweep.system(), points(sweep, rate -> rate.load().p50Ms()));
             latency.addDashed(
-                    "its bystander", points(sweep, rate -> rate.bystander().p50Ms()));
+                    "its light client", points(sweep, rate -> rate.bystander().p50Ms()));
         }
         for (double share : Part.OVERLOAD.shares()) {
             answered.tick(Math.log(share), FigureRuns.number(share));

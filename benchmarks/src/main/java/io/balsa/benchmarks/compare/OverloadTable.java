@@ -13,8 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.BiPredicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The manual's table of the sweeps, with a line for each offered rate. */
@@ -25,7 +23,7 @@ record OverloadTable(List<Sweep> sweeps) {
     private static final double MARGIN = 1.05;
 
     private static final String HEAD = """
-        | calls | capacity, calls/s | offered | answered in time | their p50 and p99, ms | `Unknown` or late | bystander's p50 and p99, ms | elections | calls fail afterwards for |
+        | calls | capacity, calls/s | offered | answered in time | their p50 and p99, ms | `Unknown` or late | light client's p50 and p99, ms | elections | calls fail afterwards for |
         |---|---|---|---|---|---|---|---|---|
         """;
 
@@ -142,32 +140,29 @@ record OverloadTable(List<Sweep> sweeps) {
                 : FigureRuns.NONE;
     }
 
-    /** Where Balsa is behind its rival at some rate. From the capacity on, latencies are those of different sets of calls. */
-    List<String> lost() {
-        List<String> lost = new ArrayList<>();
-        if (atSomeRate((own, theirs) ->
-                exceeds(theirs.load().answeredPerSec(), own.load().answeredPerSec()))) {
-            lost.add("calls answered in time");
-        }
-        if (atSomeRate((own, theirs) -> own.share() < 1
-                && (exceeds(own.load().p50Ms(), theirs.load().p50Ms())
-                        || exceeds(own.load().p99Ms(), theirs.load().p99Ms())))) {
-            lost.add("latency at some rates below the capacity");
-        }
-        return lost;
-    }
-
-    private boolean atSomeRate(BiPredicate<Rate, Rate> isBehind) {
+    /** Where Balsa is behind its rival by more than the margin. From the capacity on, latencies are those of different sets of calls. */
+    List<HeadlineRow> differences() {
         if (compared().size() < 2) {
-            return false;
+            return List.of();
         }
         List<Rate> own = compared().getFirst().report.rates();
         List<Rate> theirs = compared().getLast().report.rates();
-        return IntStream.range(0, Math.min(own.size(), theirs.size()))
-                .anyMatch(at -> isBehind.test(own.get(at), theirs.get(at)));
+        List<HeadlineRow> rows = new ArrayList<>();
+        for (int at = 0; at < Math.min(own.size(), theirs.size()); at++) {
+            Calls ours = own.get(at).load();
+            Calls rival = theirs.get(at).load();
+            String load = "costly commands at " + percent(own.get(at).share()) + " of the capacity, one run: ";
+            rows.add(new HeadlineRow(
+                    load + "commands/s in time", "commands/s", ours.answeredPerSec(), rival.answeredPerSec()));
+            if (own.get(at).share() < 1) {
+                rows.add(new HeadlineRow(load + "p50, ms", "p50", orNaN(ours.p50Ms()), orNaN(rival.p50Ms())));
+                rows.add(new HeadlineRow(load + "p99, ms", "p99", orNaN(ours.p99Ms()), orNaN(rival.p99Ms())));
+            }
+        }
+        return rows.stream().filter(row -> row.lossFactor() > MARGIN).toList();
     }
 
-    private static boolean exceeds(@Nullable Double value, @Nullable Double other) {
-        return value != null && other != null && value > MARGIN * other;
+    private static double orNaN(@Nullable Double value) {
+        return value == null ? Double.NaN : value;
     }
 }

@@ -280,7 +280,9 @@ class FiguresTest {
         changes("failover", "aeron", 1, 1, 1);
         sweep("overload/balsa", rate(2, 4000, 40, 0));
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
-        assertThat(checkout.resolve("README.md")).content().contains("(seven kills of the leader)");
+        assertThat(checkout.resolve("README.md"))
+                .content()
+                .contains("| seven kills of the leader: ", "| 2 | 1 | **2** |");
         assertThat(checkout.resolve("docs/overload.svg")).isNotEmptyFile();
         Directories.delete(directory.resolve("overload"));
         Directories.delete(directory.resolve("failover"));
@@ -321,10 +323,10 @@ class FiguresTest {
                     """);
         assertThat(checkout.resolve("docs/overload.svg"))
                 .content()
-                .contains(">Aeron Cluster<", ">5,000<", ">its bystander<");
+                .contains(">Aeron Cluster<", ">5,000<", ">its light client<");
         assertThat(checkout.resolve("README.md"))
                 .content()
-                .contains("loses in these:\n\n- latency at some rates below the capacity (the sweep of overload)\n\n");
+                .contains("| costly commands at 50 % of the capacity, one run: p50, ms | 3 | 1 | **3** |\n\n");
     }
 
     @Test
@@ -453,7 +455,7 @@ class FiguresTest {
     }
 
     @Test
-    void theReadmeHasEightRowsAndNamesEveryLoss() throws IOException {
+    void theReadmeHasSixRowsAndOneForEachFurtherLoss() throws IOException {
         prepare(PAGE);
         rivalsLedger("shared", 1, 50);
         Path uuid = Files.createDirectory(directory.resolve("ledger-uuid"));
@@ -462,23 +464,21 @@ class FiguresTest {
         Files.move(directory.resolve("ledger/balsa-balanced-2.json"), uuid.resolve("balsa-balanced-1.json"));
 
         assertThat(figures("--publish " + checkout)).isZero();
-        String losses = """
-            loses in these:
-
-            - commands/s between snapshots (ten million accounts)
-            - longest latency through a snapshot and failed commands (a million accounts with `UUID`s)
-
-            """;
-        assertThat(checkout.resolve("README.md")).content().contains(losses);
+        assertThat(checkout.resolve("README.md"))
+                .content()
+                .contains(
+                        "| ten million accounts: commands/s between snapshots | 1,000 | 9,000 | **0.111** |",
+                        "| ten million accounts: longest latency through a snapshot, ms | 42 | 50 | 0.84 |",
+                        "`UUID`s: failed commands in all runs, at least | 3 | 0 | **–** |");
         assertThat(Files.readAllLines(checkout.resolve("README.md")))
                 .filteredOn(line -> line.startsWith("| "))
-                .hasSize(1 + 8);
+                .hasSize(1 + 6 + 1);
     }
 
     @Test
-    void theReadmeHasMediansAndTheRangeOfTheLoadsRatios() throws IOException {
+    void theHeadlineIsTheLowestRatioOfRatesInTheTable() throws IOException {
         prepare(PAGE);
-        ledger("aeron-shared-1", 900, Map.of("commands/s", 500.0));
+        ledger("aeron-shared-1", 900, Map.of("commands/s", 400.0));
         for (int repetition = 1; repetition <= 3; repetition++) {
             peak("default", repetition, 1000.0 * repetition);
             peak("tls", repetition, 700.0 * repetition);
@@ -488,26 +488,43 @@ class FiguresTest {
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
         assertThat(checkout.resolve("README.md"))
                 .content()
-                .contains("[2.0 to 3.3 times as many", "on one machine with " + Machine.processors())
+                .contains("[at least 2.33 times as many", "On one machine with " + Machine.processors())
                 .contains(
                         "| Balsa " + Peers.of("balsa").version() + " |",
-                        "| 2,000, and 1,400 with TLS | 600 |",
-                        "| 42 | 900 |");
+                        "| 2,000 | 600 | 3.33 |",
+                        "Aeron Cluster without | 1,400 | 600 | 2.33 |",
+                        "| 1,000 | 400 | 2.5 |",
+                        "| 42 | 900 | 0.0467 |")
+                .doesNotContain("**", "first ten seconds");
     }
 
     @Test
-    void theReadmeHasTheCommitLatencyOfBothPlaces() throws IOException {
+    void aLowerRateOfNewProcessesIsInTheHeadline() throws IOException {
         prepare(PAGE);
-        load(2, 20_000, 500);
-        Files.move(directory.resolve("default"), directory.resolve("embedded"));
-        load(2, 20_000, 2000);
+        ledger("aeron-shared-1", 900, Map.of("commands/s", 500.0));
+        peak("cold/balsa-balanced-1", 80);
+        peak("cold/aeron-shared-1", 100);
 
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
         assertThat(checkout.resolve("README.md"))
                 .content()
                 .contains(
-                        "| remote, at 20,000/s: p50 and p99, ms | 2 and 2 |",
-                        "| embedded, at 20,000/s: p50 and p99, ms | 0.5 and 0.5 |");
+                        "[at least 2 times as many",
+                        "warm, and 0.8 times as many in the first ten seconds.",
+                        "| 80 | 100 | **0.8** |");
+    }
+
+    @Test
+    void theLargestLossOfATableIsItsRow() throws IOException {
+        prepare(PAGE);
+        ledger("balsa-balanced-1", 42, Map.of("restart, s", 4.0, "no snapshot, p99 ms", 120.0));
+        ledger("aeron-shared-1", 42, Map.of("restart, s", 3.0, "no snapshot, p99 ms", 20.0));
+
+        assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
+        assertThat(checkout.resolve("README.md"))
+                .content()
+                .contains("| ten million accounts: p99 at 20,000/s, ms | 120 | 20 | **6** |")
+                .doesNotContain("restart of a follower");
     }
 
     @Test
@@ -519,7 +536,7 @@ class FiguresTest {
         assertThat(figures("--publish " + checkout)).as("%s", out).isZero();
         assertThat(checkout.resolve("README.md"))
                 .content()
-                .contains("loses in these:\n\n- elections (ten million accounts)\n\n");
+                .contains("| ten million accounts: elections | 1 | 0 | **–** |\n\n");
     }
 
     @Test
