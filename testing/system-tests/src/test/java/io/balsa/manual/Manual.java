@@ -19,9 +19,8 @@ import java.util.stream.Stream;
 record Manual(Path root) {
     static final Manual TODAY = new Manual(Path.of(System.getProperty("repository.root")));
 
-    /** What a fragment may use without saying where it comes from. */
+    /** What a fragment may use without saying where it comes from, beside the classes that the pages show. */
     private static final String FRAGMENT = """
-        package examples;
         import io.balsa.*;
         import io.balsa.admin.*;
         import io.balsa.api.*;

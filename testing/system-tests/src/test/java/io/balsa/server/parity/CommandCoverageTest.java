@@ -19,19 +19,19 @@ class CommandCoverageTest {
     private static final Pattern NAMED = Pattern.compile("`balsa ([a-z -]+)`");
 
     @Test
-    void everyCommandIsInTheSuiteOrInTheTableOfDifferences() throws IOException {
+    void everyCommandIsInTheSuiteOrInTheSectionOnDifferences() throws IOException {
         List<String> tested = Stream.of(CommandSuite.class.getDeclaredMethods())
                 .flatMap(test -> Stream.ofNullable(test.getAnnotation(CommandSuite.Covers.class)))
                 .flatMap(covers -> Stream.of(covers.value()))
                 .toList();
         List<String> listed = Files.readAllLines(MANUAL).stream()
-                .filter(line -> line.startsWith("|"))
+                .dropWhile(line -> !line.equals("## Differences between nodes and hosts"))
                 .flatMap(row -> NAMED.matcher(row).results())
                 .map(name -> name.group(1))
                 .toList();
 
         assertThat(Stream.concat(tested.stream(), listed.stream()))
-                .as("the commands in CommandSuite and in the table of %s", MANUAL)
+                .as("the commands in CommandSuite and in the differences of %s", MANUAL)
                 .hasSameElementsAs(commandsUnder(RootCommand.commandLine(), "").toList());
     }
 
