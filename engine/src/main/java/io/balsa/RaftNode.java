@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member of a cluster, embedded in this process.
  *
- * <p>{@code submit} and {@code query} work on any member. A follower forwards them to the leader. While there is no leader, a call waits
- * until its timeout.
+ * <p>{@code submit} and {@code query} work on any member. A follower forwards a command to the leader. It answers a query from its own
+ * state, once it has applied all that the leader had committed. While there is no leader, a call waits until its timeout.
  *
  * <p>All methods are thread safe. The state machine and each {@link OutcomeHandler} run on the node's event loop, which must not wait for
  * itself. There the blocking calls, {@link #status}, {@link #metrics}, {@link #awaitStop}, and {@code get} and {@code join} of an
