@@ -178,6 +178,13 @@ groups:
           summary: "the state machine of {{ $labels.instance }} has diverged from the majority's"
           action: "It is fenced and repaired by itself. Its log names the entries: find what is not deterministic, see docs/divergence.md."
 
+      - alert: BalsaRollbacks
+        expr: increase(balsa_rollbacks_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "the state machine of {{ $labels.instance }} throws, and those commands, timers or session events are rolled back"
+          action: "Its log has the index and the stack trace. Release the fix as a new version: see docs/develop/exceptions.md."
+
       - alert: BalsaReplicasDisagree
         expr: balsa_divergence_disputed > 0
         for: 1m

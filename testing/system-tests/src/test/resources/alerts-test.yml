@@ -185,6 +185,21 @@ tests:
           summary: "b differs from another member, and no majority agrees with either",
           action: "Clients may get different answers. Name the member that is right with balsa dispute resolve: see docs/divergence.md." } } ]
 
+  - name: one command is rolled back
+    interval: 1m
+    input_series:
+      - { series: 'balsa_rollbacks_total{job="balsa", instance="a"}', values: "0 0 1x25" }
+      - { series: 'balsa_rollbacks_total{job="balsa", instance="b"}', values: "0x27" }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: BalsaRollbacks
+        exp_alerts: [ { exp_labels: { job: balsa, instance: a, severity: warning }, exp_annotations: {
+          summary: "the state machine of a throws, and those commands, timers or session events are rolled back",
+          action: "Its log has the index and the stack trace. Release the fix as a new version: see docs/develop/exceptions.md." } } ]
+      - eval_time: 25m
+        alertname: BalsaRollbacks
+        exp_alerts: []
+
   - name: the disk of the leader is full, and no majority has room
     interval: 1m
     input_series:

@@ -149,7 +149,7 @@ public final class Replay {
      * Replays up to the first stop that is reached, or to the end of the log.
      *
      * @param stateMachine in its initial state, and not used by a node. It has the replayed state afterwards
-     * @throws StateMachineException if it throws, as it would on a replica; the listener has seen that input last
+     * @throws StateMachineException if it throws what would stop a replica; the listener has seen that input last
      * @throws IOException if the source is damaged or has a gap before the stop, a snapshot cannot be restored, or the thread is interrupted while it reads
      * @throws IllegalArgumentException if the source has no such group, or does not reach back to the given index or time
      * @throws IllegalStateException if {@link #committedUpTo} is needed, or the state machine was used before
@@ -230,7 +230,7 @@ public final class Replay {
          *
          * @param timeout how long to wait if there is no entry yet, as in {@link CommandFeed#poll}
          * @return the number of commands applied. It can be 0 before the timeout, because some entries hold none
-         * @throws StateMachineException if the state machine throws, as it would on a replica, or has computed something else than the leader's.
+         * @throws StateMachineException if the state machine throws what would stop a replica, or has computed something else than the leader's.
          *     The next {@code follow} then resumes from the last state that was confirmed
          * @throws java.io.UncheckedIOException if a state that is now confirmed cannot be moved to the file. Follow again
          * @throws CommandFeed.FeedException as {@link CommandFeed#poll}, for example if the file is from another log. The state is unchanged
@@ -296,6 +296,12 @@ public final class Replay {
             onResult(command, ResultNotice.unreadable(command.index(), length));
         }
 
+        /**
+         * A typed state machine threw on the last input, and was rolled back as on the replicas. The listener sees no message or event of that
+         * input. For a command, {@link #onResult} follows with the rejection.
+         */
+        default void onRollback(long index, Exception cause) {}
+
         /** The state machine sent a message to an open session, while it processed the input at that index. */
         default void onMessage(long session, DirectBuffer message, long index) {}
 
@@ -329,6 +335,11 @@ public final class Replay {
             } else {
                 listener.onResultTooLong(command, missingLength);
             }
+        }
+
+        @Override
+        public void onRollback(Object input, long index, Exception cause) {
+            listener.onRollback(index, cause);
         }
 
         @Override

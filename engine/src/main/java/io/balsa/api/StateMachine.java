@@ -20,7 +20,7 @@ public interface StateMachine {
      * <p>Must not throw because of a command's content. An exception from this method stops the node, since skipping the command would make
      * the replica diverge. Every other replica applies the same command and stops too, and each restart applies it again. For an invalid or
      * empty command, change nothing and write a result that reports the error. Reading past the end of the command throws. A result
-     * {@linkplain Outcome.Applied#isResultTooLong that is too long} does not.
+     * {@linkplain Outcome.Applied#isResultTooLong that is too long} does not. Only a typed state machine can be rolled back instead.
      *
      * @param command the command; valid only during the call, as are its buffers
      * @param result receives the result for the caller of {@code submit}; empty if nothing is written
@@ -172,6 +172,15 @@ public interface StateMachine {
      * @hidden Internal, not part of the API.
      */
     default @Nullable TypeInspector typeInspector() {
+        return null;
+    }
+
+    /**
+     * Null if an exception stops the replica. Called once, after {@link #attach}.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default @Nullable UndoableState undoableState() {
         return null;
     }
 

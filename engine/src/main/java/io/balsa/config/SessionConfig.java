@@ -39,6 +39,9 @@ public record SessionConfig(
 
         /** No message is longer than this part of the budget. */
         private static final int LEAST_MESSAGES = 8;
+
+        private static final int HEAP_DIVISOR = 16;
+
         /** What the budget adds to a message. */
         private static final int OVERHEAD = 256;
 
@@ -64,6 +67,17 @@ public record SessionConfig(
          */
         public long leastTotalBytes() {
             return leastTotalBytes(maxLength);
+        }
+
+        /**
+         * {@link #maxTotalBytes}, or its default in this process.
+         *
+         * @hidden Internal, not part of the API.
+         */
+        public long budgetBytes() {
+            return maxTotalBytes > 0
+                    ? maxTotalBytes
+                    : Math.max(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, leastTotalBytes());
         }
 
         private static long leastTotalBytes(int maxLength) {

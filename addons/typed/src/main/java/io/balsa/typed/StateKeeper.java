@@ -101,6 +101,12 @@ final class StateKeeper<S> implements StateInspector {
         return copy;
     }
 
+    /** Goes by the types, because a restored replica has other collections than one that has applied the commands. */
+    @Nullable
+    String obstacleToUndo() {
+        return root == null ? "the state has a codec of its own, and so unknown parts" : root.findMutableBesideTables();
+    }
+
     @Override
     public long hashFormat() {
         return root == null || hasOwnHash ? 0 : StateHash.formatOf(root);

@@ -95,7 +95,8 @@ public sealed interface TypedOutcome<R> {
     }
 
     /**
-     * The cluster could not decode the command or query, or the state machine {@linkplain TypedStateMachine#reasonToReject rejected} it. Nothing changed.
+     * The cluster could not decode the command or query, or the state machine {@linkplain TypedStateMachine#reasonToReject rejected} it, or threw
+     * and was rolled back. Nothing changed.
      *
      * @param index as {@link Outcome.Applied#index()}; a rejected command is in the log too
      * @param message names the component or check that refused it, or ends with the state machine's reason; for people, not for parsing
@@ -105,7 +106,7 @@ public sealed interface TypedOutcome<R> {
         public enum Kind {
             /** The cluster cannot decode it: a type or component is unknown, or a null, a limit or a constructor refuses a value. */
             MALFORMED,
-            /** The state machine's {@code reasonToReject} or {@code accepts} refused it. */
+            /** The state machine's {@code reasonToReject} or {@code accepts} refused it, or it threw and was rolled back. */
             REFUSED,
             /** A release is under way, and the types in force do not have the call. Send it again when the release is complete. */
             TOO_EARLY

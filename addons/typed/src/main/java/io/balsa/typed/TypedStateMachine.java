@@ -8,9 +8,11 @@ import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TypeInspector;
+import io.balsa.api.UndoableState;
 import io.balsa.internal.client.DeclaredReplies;
 import io.balsa.typed.internal.state.FieldCheck;
 import io.balsa.typed.internal.table.ReadOnlyScope;
+import io.balsa.typed.internal.table.UndoLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -22,8 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link StateMachine} that decodes its commands and queries, encodes its replies, and writes and restores snapshots of {@link #state}.
- * The rules of {@link StateMachine} hold: be deterministic, do not block, and do not throw from {@link #apply(Object, Command)}. Override
- * {@link #onTimer} and the other callbacks of that interface as needed.
+ * The rules of {@link StateMachine} hold: be deterministic, and do not block. Override {@link #onTimer} and the other callbacks of that
+ * interface as needed.
+ *
+ * <p>If the state consists of {@link Table}s and immutable values, each command, timer and session event is a transaction. After an
+ * {@link Exception}, every replica undoes its changes and effects, and goes on. With any other state, and after an {@link Error}, every replica stops.
  *
  * <p>A command that cannot be decoded changes nothing, and its caller receives {@link TypedOutcome.Rejected}. The schema of the types is
  * stored with the data, and a node whose types cannot read that data refuses to start.
@@ -48,6 +53,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     private final Protocol<C, Q, R> protocol;
     private final StateType<S> stateType;
     private final StateKeeper<S> keeper;
+    private final Undo undo = new Undo();
     /** Null unless {@link #prefetch} is overridden. */
     private final @Nullable PreviewedCommands<C> previewed;
 
@@ -112,7 +118,8 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     }
 
     /**
-     * Applies a committed command. An exception stops every replica: for a command that is well formed but wrong, return a reply that says so.
+     * Applies a committed command. After an exception it is rolled back, if the state allows that, and its caller receives
+     * {@link TypedOutcome.Rejected}. That counts as a bug: for a command that is well formed but wrong, return a reply that says so.
      * A reply that is too long or cannot be encoded fails only its caller, who learns that the command was applied.
      *
      * @param entry the command's index, cluster time, session and caller; valid only during the call
@@ -152,7 +159,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     /**
      * Whether to apply a decoded command. If not, it is rejected like one that cannot be decoded. Must depend only on the
-     * command and the state, change nothing, and not throw. To tell the caller why, override {@link #reasonToReject} instead.
+     * command and the state, and change nothing. To tell the caller why, override {@link #reasonToReject} instead.
      *
      * @return true unless overridden
      */
@@ -164,7 +171,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
      * Why a decoded command is rejected instead of applied. The caller finds the reason at the end of
      * {@link TypedOutcome.Rejected#message}, which is cut at about 1,000 bytes. Called before {@link #accepts}. Must change nothing, and
      * decide only by its arguments and the replicated state. Replicas do not compare the text, so a release may reword it. An exception
-     * stops every replica, as one from {@code apply} does.
+     * has the same consequences as one from {@code apply}.
      *
      * @param entry as in {@link #apply(Object, Command)}
      * @return null (the default) to apply the command
@@ -266,6 +273,12 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         return new DeclaredTypeInspector(protocol, commandGate.ownSchema(), stateCodec, state);
     }
 
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public final UndoableState undoableState() {
+        return undo;
+    }
+
     @Override
     @SuppressWarnings("ReferenceEquality")
     public final void attach(Effects attached) {
@@ -294,7 +307,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
 
     @Override
     public final void apply(Command entry, ResultWriter result) {
-        C command = previewed == null ? commandGate.decode(entry) : previewed.decode(entry);
+        C command = decode(entry);
         if (command == null) {
             Protocol.writeCommandRejection(commandGate.rejection(entry), result);
         } else if (checkedReasonToReject(command, entry) instanceof String reason) {
@@ -315,6 +328,15 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         }
         if (previewed != null) {
             previewed.onApplied();
+        }
+    }
+
+    private @Nullable C decode(Command entry) {
+        try {
+            return previewed == null ? commandGate.decode(entry) : previewed.decode(entry);
+        } catch (RuntimeException appliedByOtherReplicas) {
+            undo.end();
+            throw appliedByOtherReplicas;
         }
     }
 
@@ -424,7 +446,47 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
             if (previewed != null) {
                 previewed.clear();
             }
+            if (undo.log != null) {
+                undo.log.forgetTables();
+            }
             keeper.onStateChanged();
         };
+    }
+
+    /** Outside its tables the state is immutable, so the earlier value of the field is the earlier state. */
+    private final class Undo implements UndoableState {
+        /** Null until the first transaction. */
+        @Nullable
+        UndoLog log;
+
+        @Override
+        public @Nullable String obstacle() {
+            return keeper.obstacleToUndo();
+        }
+
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public Object begin() {
+            UndoLog present = UndoLog.ofThread(log);
+            if (present != log) {
+                log = present;
+            }
+            present.begin();
+            return state;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public boolean rollBack(Object before, Exception cause) {
+            state = (S) before;
+            return log != null && log.rollBack();
+        }
+
+        @Override
+        public void end() {
+            if (log != null) {
+                log.end();
+            }
+        }
     }
 }

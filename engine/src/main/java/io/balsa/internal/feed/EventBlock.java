@@ -77,6 +77,15 @@ final class EventBlock {
         }
     }
 
+    /** Keeps the events before that offset. */
+    void truncate(int offset) {
+        length = offset;
+        while (!marks.isEmpty() && marks.getInt(marks.size() - 1) >= offset) {
+            marks.removeAt(marks.size() - 1);
+        }
+        lastMark = marks.isEmpty() ? 0 : marks.getInt(marks.size() - 1);
+    }
+
     void clear() {
         length = 0;
         lastMark = 0;

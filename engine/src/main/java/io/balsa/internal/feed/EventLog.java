@@ -59,6 +59,11 @@ public final class EventLog implements FeedEvents.Sink, EventMemory.Holder, Loop
     private long lastIndex;
     private int lastNumber;
 
+    // As of the mark.
+    private long markedIndex;
+    private int markedNumber;
+    private long markedBytes;
+
     /** As of the last {@link #poll}. */
     private long wholeIndex;
 
@@ -204,6 +209,53 @@ public final class EventLog implements FeedEvents.Sink, EventMemory.Holder, Loop
         lastIndex = index;
         lastNumber = event.number;
         addedBytes += length;
+    }
+
+    @Override
+    public void mark() {
+        markedIndex = lastIndex;
+        markedNumber = lastNumber;
+        markedBytes = addedBytes;
+    }
+
+    /** The events may be larger than the heap, so they were stored like any others. No reader has seen them, because their index is not applied. */
+    @Override
+    public void rollBack(long index, int number) {
+        lastIndex = markedIndex;
+        lastNumber = markedNumber;
+        addedBytes = markedBytes;
+        if (index < tailFrom.index()) {
+            // They were discarded.
+            return;
+        }
+        if (tail != EMPTY) {
+            tail.truncate(tail.find(index, number));
+        }
+        if (!isInTail(index, number)) {
+            tailFrom = new Place(index, number);
+            cutAt(tailFrom);
+            if (!ranges.isEmpty()
+                    && tailFrom.isBefore(ranges.lastEntry().getValue().span.to())) {
+                rewrite(ranges.lastEntry().getValue());
+            }
+        }
+    }
+
+    /** Replaces a file that reaches beyond its range. Otherwise a restart that misses the next file would serve the rest. */
+    private void rewrite(EventRange range) {
+        EventBlock block = range.block;
+        try {
+            block = block == null ? read(range.span) : block;
+        } catch (IOException failure) {
+            LOG.failed("a file of the feed's events could not be read", ++losses, failure);
+        }
+        // While this waits for the disk, another group of the host may make room.
+        if (!range.isDropped) {
+            drop(range);
+            if (block != null) {
+                fill(new Span(range.span.from(), range.to, block.find(range.to.index(), range.to.events())), block);
+            }
+        }
     }
 
     /** Of all events that the state machine has had in this process. They count as log. */

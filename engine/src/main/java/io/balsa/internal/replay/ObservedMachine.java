@@ -9,19 +9,37 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
+import io.balsa.api.UndoableState;
 import io.balsa.internal.platform.BoundedBuffer;
+import io.balsa.internal.platform.BufferPool;
 import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.statemachine.Rollbacks;
 import io.balsa.internal.statemachine.WholeEvent;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Stands between the {@code Service} and the user's state machine, and shows all that passes to an {@link Observer}. One thread. */
+/**
+ * Stands between the {@code Service} and the user's state machine, and shows all that passes to an {@link Observer}. The outputs of a transaction
+ * wait until it has succeeded. If they are too many for that, it is undone and run a second time, now that it is known to succeed. One thread.
+ */
 final class ObservedMachine implements StateMachine {
+    private static final long MAX_HELD_BYTES = 8 << 20;
+
+    /** About the heap of a held output, without its bytes. */
+    private static final int HELD_OVERHEAD = 128;
+
+    private static final DirectBuffer NO_BYTES = BufferPool.emptyBuffer();
+
     private final StateMachine machine;
     private final Observer observer;
     private final UnsafeBuffer output = BoundedBuffer.make();
@@ -40,6 +58,15 @@ final class ObservedMachine implements StateMachine {
     @Nullable
     Object input;
 
+    Runnable undoEffects = () -> {};
+
+    private final List<Runnable> held = new ArrayList<>();
+
+    /** Null outside a transaction. */
+    private @Nullable Undo open;
+
+    private boolean isHolding;
+    private long heldBytes;
     private long index;
     private long timeMs;
 
@@ -59,23 +86,123 @@ final class ObservedMachine implements StateMachine {
         }
         input = command;
         machine.apply(command, result);
+        if (needsSecondRun()) {
+            result.discardWritten();
+            machine.apply(command, result);
+        }
         input = null;
-        commands++;
         ResultBuffer results = (ResultBuffer) result;
         if (results.isCut()) {
             output.wrap(ResultNotice.of(index, results.fullLength()));
         } else {
             output.wrap(results.bytes(), results.end() - results.length(), results.length());
         }
+        reportResult(command, !results.endsExcluded());
+        if (isConditionMet) {
+            // Such a result ends its block, so the rest of the batch is not applied. A replay keeps no digest.
+            result.excludeFromComparison();
+        }
+    }
+
+    private void reportResult(Command command, boolean isCompared) {
+        commands++;
         try {
-            observer.onResult(command, output, !results.endsExcluded());
+            observer.onResult(command, output, isCompared);
             isConditionMet = condition != null && condition.getAsBoolean();
         } catch (RuntimeException e) {
             throw blameObserver(e);
         }
-        if (isConditionMet) {
-            // Such a result ends its block, so the rest of the batch is not applied. A replay keeps no digest.
-            result.excludeFromComparison();
+    }
+
+    /** The state machine has returned. Shows its held outputs, or undoes the transaction if they were dropped. */
+    private boolean needsSecondRun() {
+        isHolding = false;
+        if (open == null || heldBytes <= MAX_HELD_BYTES) {
+            held.forEach(this::report);
+            held.clear();
+            return false;
+        }
+        undoEffects.run();
+        open.restart();
+        return true;
+    }
+
+    /** Shows an output now, or a copy of it once the transaction has succeeded. */
+    private void emit(DirectBuffer bytes, int offset, int length, Consumer<DirectBuffer> show) {
+        heldBytes += HELD_OVERHEAD + length;
+        if (!isHolding) {
+            output.wrap(bytes, offset, length);
+            report(() -> show.accept(output));
+        } else if (heldBytes <= MAX_HELD_BYTES) {
+            byte[] copy = new byte[length];
+            bytes.getBytes(offset, copy);
+            held.add(() -> {
+                output.wrap(copy);
+                show.accept(output);
+            });
+        }
+    }
+
+    private void emit(Runnable show) {
+        emit(NO_BYTES, 0, 0, _ -> show.run());
+    }
+
+    @Override
+    public @Nullable UndoableState undoableState() {
+        return machine.undoableState() instanceof UndoableState state ? new Undo(state) : null;
+    }
+
+    private final class Undo implements UndoableState {
+        private final UndoableState state;
+        private Object before = "";
+
+        Undo(UndoableState state) {
+            this.state = state;
+        }
+
+        @Override
+        public @Nullable String obstacle() {
+            return state.obstacle();
+        }
+
+        @Override
+        public Object begin() {
+            open = this;
+            isHolding = true;
+            heldBytes = 0;
+            before = state.begin();
+            return before;
+        }
+
+        void restart() {
+            held.clear();
+            state.rollBack(before, new CancellationException());
+            state.end();
+            state.begin();
+        }
+
+        @Override
+        public boolean rollBack(Object token, Exception cause) {
+            // Outputs that were shown cannot be taken back.
+            if (!isHolding || observerFailure != null || !state.rollBack(token, cause)) {
+                return false;
+            }
+            Object failed = Objects.requireNonNull(input);
+            input = null;
+            report(() -> observer.onRollback(failed, index, cause));
+            if (failed instanceof Command command) {
+                output.wrap(Rollbacks.rejection(cause));
+                reportResult(command, true);
+            }
+            return true;
+        }
+
+        @Override
+        public void end() {
+            open = null;
+            isHolding = false;
+            held.clear();
+            state.end();
         }
     }
 
@@ -145,6 +272,9 @@ final class ObservedMachine implements StateMachine {
         report(toObserver);
         input = event;
         toMachine.run();
+        if (needsSecondRun()) {
+            toMachine.run();
+        }
         input = null;
     }
 
@@ -196,14 +326,14 @@ final class ObservedMachine implements StateMachine {
         @Override
         public void schedule(long timer, long atMs) {
             effects.schedule(timer, atMs);
-            observer.onScheduled(timer, atMs, index);
+            emit(() -> observer.onScheduled(timer, atMs, index));
         }
 
         @Override
         public boolean cancel(long timer) {
             boolean wasPending = effects.cancel(timer);
             if (wasPending) {
-                observer.onCancelled(timer, index);
+                emit(() -> observer.onCancelled(timer, index));
             }
             return wasPending;
         }
@@ -228,15 +358,13 @@ final class ObservedMachine implements StateMachine {
         }
 
         private void reportMessage(long session, DirectBuffer message, int offset, int length) {
-            output.wrap(message, offset, length);
-            report(() -> observer.onMessage(session, output, index));
+            emit(message, offset, length, bytes -> observer.onMessage(session, bytes, index));
         }
 
         @Override
         public void publish(String topic, DirectBuffer event, int offset, int length) {
             effects.publish(topic, event, offset, length);
-            output.wrap(event, offset, length);
-            report(() -> observer.onEvent(new WholeEvent(topic, index, timeMs, output)));
+            emit(event, offset, length, bytes -> observer.onEvent(new WholeEvent(topic, index, timeMs, bytes)));
         }
 
         @Override
@@ -253,7 +381,7 @@ final class ObservedMachine implements StateMachine {
         public boolean endSession(long session) {
             boolean wasOpen = effects.endSession(session);
             if (wasOpen) {
-                observer.onEvicted(session, index);
+                emit(() -> observer.onEvicted(session, index));
             }
             return wasOpen;
         }

@@ -17,6 +17,9 @@ public interface Observer {
     /** @param isCompared false if the state machine has said that this result may differ between replicas */
     default void onResult(Command command, DirectBuffer result, boolean isCompared) {}
 
+    /** In place of all outputs of an input, and before the result of a command. @param input the {@link Command}, or else a description */
+    default void onRollback(Object input, long index, Exception cause) {}
+
     default void onMessage(long session, DirectBuffer message, long index) {}
 
     /** @param event its buffer holds nothing else */

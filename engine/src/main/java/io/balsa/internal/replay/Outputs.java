@@ -54,6 +54,17 @@ final class Outputs implements Observer {
         }
     }
 
+    /** As replicas do, it compares a command by its result. */
+    @Override
+    public void onRollback(Object input, long index, Exception cause) {
+        if (!(input instanceof Command)) {
+            add(index, ~index);
+        }
+        if (lines != null) {
+            lines.add("throws " + cause.getClass().getName() + ", and is rolled back");
+        }
+    }
+
     @Override
     public void onMessage(long session, DirectBuffer message, long index) {
         add(index, session);

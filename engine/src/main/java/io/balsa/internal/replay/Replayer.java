@@ -49,6 +49,7 @@ public final class Replayer implements Closeable {
         this.input = input;
         observed = new ObservedMachine(stateMachine, observer);
         service = Service.of(observed, limits.sessions());
+        observed.undoEffects = service::undoEffects;
         inspector = stateMachine.stateInspector();
         applier = new OfflineApplier(service, limits.maxResultLength());
         try {
@@ -143,6 +144,11 @@ public final class Replayer implements Closeable {
     /** How many commands the state machine has applied. */
     public long commands() {
         return observed.commands;
+    }
+
+    /** How many inputs were rolled back. */
+    public long rollbacks() {
+        return service.rollbacks().count();
     }
 
     /** After a failure: the {@link Command}, a description of another input, or null if the engine refused the state machine's types. */

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageBudget {
     private static final FailureLog LOG = new FailureLog("io.balsa.node");
-    private static final int HEAP_DIVISOR = 16;
 
     /** Making room looks at every listener, so it frees this fraction of the limit at once. */
     private static final int STEPS = 16;
@@ -64,9 +63,7 @@ public final class MessageBudget {
     private long otherGaps;
 
     public MessageBudget(SessionConfig.Messages config) {
-        limit = config.maxTotalBytes() > 0
-                ? config.maxTotalBytes()
-                : Math.max(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, config.leastTotalBytes());
+        limit = config.budgetBytes();
     }
 
     long limit() {

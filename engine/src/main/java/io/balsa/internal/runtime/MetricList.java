@@ -76,6 +76,7 @@ final class MetricList {
         count("balsa.commands.forwarded", "Commands passed on to the leader.", Counter.FORWARDED);
         count("balsa.queries", "Linearizable queries answered.", Counter.QUERIES);
         count("balsa.queries.failed", "Queries that the state machine failed to answer.", Counter.QUERY_FAILURES);
+        values.add(StateGauges.rollbacks(loop.service().rollbacks().count()));
         count("balsa.handlers.failed", "Exceptions that callers' handlers let escape.", Counter.HANDLER_FAILURES);
         count(
                 "balsa.replies.dropped",

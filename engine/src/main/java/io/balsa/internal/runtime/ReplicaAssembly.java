@@ -238,6 +238,7 @@ public final class ReplicaAssembly {
     public NodeLoop assemble() {
         service.schemas().start(journal, restored(), limits.maxCommandLength());
         FrameFit.check(transport.maxFrameLength(), limits);
+        service.rollbacks().startLogging(identity.groupId());
         NodeLoop loop = new NodeLoop(this);
         if (divergence != null) {
             if (replayRecord != null) {

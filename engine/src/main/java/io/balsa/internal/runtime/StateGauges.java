@@ -108,6 +108,12 @@ public final class StateGauges {
         return metrics;
     }
 
+    /** Apart from the gauges, because the count of a host includes the groups that it no longer has. */
+    public static Metric rollbacks(long count) {
+        String help = "Commands, timers and session events on which the state machine threw, and was rolled back.";
+        return new Metric(Metric.Kind.COUNTER, "balsa.rollbacks", "", help, Map.of(), (double) count);
+    }
+
     private List<Metric> cursorMetrics(long nowMs) {
         List<Metric> metrics = new ArrayList<>();
         oldestUnreadMs.forEach((cursor, timeMs) -> metrics.add(new Metric(

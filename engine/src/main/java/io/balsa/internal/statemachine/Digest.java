@@ -26,6 +26,7 @@ public final class Digest {
     private final CRC32C results = new CRC32C();
     private final boolean coversResults;
     private long effects;
+    private long markedEffects;
 
     /** The checksum of the stream before the bytes that {@link #results} covers: up to the end of the last result that was cut. */
     private int earlier;
@@ -135,6 +136,28 @@ public final class Digest {
     void addEviction(long session) {
         effects = mix(effects, -session);
         addToEntry(-session);
+    }
+
+    /** A timer or session event was rolled back. For a command, its result says so. */
+    void addRollback(long index) {
+        effects = mix(effects, ~index);
+        addToEntry(~index);
+    }
+
+    /** Remembers the hash of the effects. */
+    void mark() {
+        markedEffects = effects;
+        if (ofEntry != null) {
+            ofEntry.mark();
+        }
+    }
+
+    /** Forgets the effects since {@link #mark}. */
+    void rollBack() {
+        effects = markedEffects;
+        if (ofEntry != null) {
+            ofEntry.rollBack();
+        }
     }
 
     private void addToEntry(long effect) {

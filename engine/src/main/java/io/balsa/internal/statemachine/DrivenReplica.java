@@ -17,6 +17,7 @@ import io.balsa.internal.client.SessionMessage;
 import io.balsa.internal.platform.BoundedBuffer;
 import io.balsa.internal.wire.CallerCodec;
 import io.balsa.internal.wire.FeedEvent;
+import io.balsa.internal.wire.NewEvent;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.spi.CommandNumber;
 import io.balsa.spi.EntryFrame;
@@ -43,13 +44,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** The replica behind the test kit's {@code TestDriver}. It writes the entries that a leader would, and applies each at once. One thread. */
-public final class DrivenReplica implements Outbox {
+public final class DrivenReplica implements Outbox, FeedEvents.Sink {
     /** A session timeout beyond any cluster time, in place of keep-alives. */
     private static final long NEVER_MS = 1L << 50;
 
     private static final DirectBuffer NO_PAYLOAD = new UnsafeBuffer(new byte[0]);
 
     public final List<CommandFeed.Event> events = new ArrayList<>();
+    public final List<Exception> rollbacks = new ArrayList<>();
     public final LimitsConfig limits;
 
     private final EntryFrame.Writer writer = new EntryFrame.Writer();
@@ -65,6 +67,9 @@ public final class DrivenReplica implements Outbox {
     private @Nullable Client ownClient;
     private @Nullable Identity definedCaller;
     private @Nullable Throwable failure;
+    private @Nullable Class<? extends Exception> expected;
+    private boolean isReplaying;
+    private int markedEvents;
     private Instant now = Instant.parse("2000-01-01T00:00:00Z");
     /** Of the last entry. It has the era of the cluster time. */
     private long stamp;
@@ -238,10 +243,13 @@ public final class DrivenReplica implements Outbox {
 
     private OfflineApplier replay(Supplier<? extends StateMachine> stateMachines) {
         OfflineApplier replayed = start(stateMachines, snapshot);
+        isReplaying = true;
         try {
             log.forEach(entry -> replayed.apply(entry, Long.MAX_VALUE));
         } catch (RuntimeException e) {
             throw new AssertionError("the release cannot replay the log: " + e.getMessage(), e);
+        } finally {
+            isReplaying = false;
         }
         return replayed;
     }
@@ -291,8 +299,21 @@ public final class DrivenReplica implements Outbox {
         }
         Service service = Service.of(stateMachine, sessions);
         service.enableTestChecks();
+        service.expectRollbacks(this::isExpected);
         service.explainUpgradesWith(() -> service.version().isHeld() ? "the upgrade is held" : "");
         return new OfflineApplier(service, limits.maxResultLength());
+    }
+
+    public void expectRollbacks(Class<? extends Exception> type) {
+        if (applier.service.rollbacks().obstacle instanceof String obstacle) {
+            throw new IllegalStateException("an exception would stop every replica, because " + obstacle
+                    + ", which cannot be rolled back; keep it in a Table, or make it immutable");
+        }
+        expected = type;
+    }
+
+    private boolean isExpected(Exception cause) {
+        return expected != null && expected.isInstance(cause) && (isReplaying || rollbacks.add(cause));
     }
 
     private void continueWith(OfflineApplier restored, @Nullable Snapshot taken) {
@@ -306,12 +327,7 @@ public final class DrivenReplica implements Outbox {
 
     private void beginTerm() {
         applier.service.sendTo(this);
-        applier.service.feed().events().recordTo(event -> {
-            if (event.kind == FeedEvent.Kind.PUBLISHED) {
-                String topic = new String(event.head, StandardCharsets.UTF_8);
-                events.add(WholeEvent.copyOf(topic, event.index, event.timeMs, event.body, 0, event.body.capacity()));
-            }
-        });
+        applier.service.feed().events().recordTo(this);
         term++;
         append(EntryType.NO_OP, NO_PAYLOAD);
         putInForce();
@@ -425,6 +441,24 @@ public final class DrivenReplica implements Outbox {
         byte[] bytes = new byte[length];
         buffer.getBytes(offset, bytes);
         return bytes;
+    }
+
+    @Override
+    public void add(NewEvent event) {
+        if (event.kind == FeedEvent.Kind.PUBLISHED) {
+            String topic = new String(event.head, StandardCharsets.UTF_8);
+            events.add(WholeEvent.copyOf(topic, event.index, event.timeMs, event.body, 0, event.body.capacity()));
+        }
+    }
+
+    @Override
+    public void mark() {
+        markedEvents = events.size();
+    }
+
+    @Override
+    public void rollBack(long index, int number) {
+        events.subList(markedEvents, events.size()).clear();
     }
 
     @Override

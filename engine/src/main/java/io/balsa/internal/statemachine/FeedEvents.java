@@ -49,12 +49,23 @@ public final class FeedEvents {
     /** By their hash codes, so that publishing allocates nothing. Null until the first is published. */
     private @Nullable Topic @Nullable [] topics;
 
+    // As of the mark.
+    private long markedQuietFrom;
+    private long markedTimeMs;
+    private int markedNumber;
+
     private record Topic(String name, byte[] bytes) {}
 
     /** Takes events in their order. */
     public interface Sink {
         /** @param event valid only during the call */
         void add(NewEvent event);
+
+        /** The following events may be taken back. */
+        void mark();
+
+        /** Takes back the events since {@link #mark}, which are those of that index with a higher number. */
+        void rollBack(long index, int number);
     }
 
     /** No event has occurred at this index or after it, up to the index of this state, apart from those that {@link #recordTo} passes on. */
@@ -132,6 +143,28 @@ public final class FeedEvents {
         if (sink != null) {
             sink.add(event().at(index, number, timeMs).published(bytesOf(topic), content));
         }
+    }
+
+    /** Before the first effect of a transaction at that index. */
+    void mark(long index) {
+        markedQuietFrom = quietFrom;
+        markedTimeMs = lastTimeMs;
+        number = index == countedIndex ? number : 0;
+        countedIndex = index;
+        markedNumber = number;
+        if (sink != null) {
+            sink.mark();
+        }
+    }
+
+    /** Takes back the events since {@link #mark}. */
+    void rollBack() {
+        if (sink != null && number > markedNumber) {
+            sink.rollBack(countedIndex, markedNumber);
+        }
+        quietFrom = markedQuietFrom;
+        lastTimeMs = markedTimeMs;
+        number = markedNumber;
     }
 
     private void onEvent(long index, long timeMs) {

@@ -53,5 +53,8 @@ public final class RuleVersions {
     /** The snapshots of a continuous backup have the entries and events that their cursors hold. */
     public static final int HELD_FEEDS = 20;
 
+    /** A command, timer or session event that throws is rolled back, if the state allows that. */
+    public static final int ROLLBACKS = 20;
+
     private RuleVersions() {}
 }

@@ -9,6 +9,7 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
+import io.balsa.api.UndoableState;
 import io.balsa.codec.EntryType;
 import io.balsa.config.SessionConfig;
 import io.balsa.internal.membership.Survivor.Entry;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,7 @@ public final class Service {
     private final Consumer<Session> onExpired = this::onExpired;
     private final boolean wantsSessionEvents;
     private final StoredSchemas schemas = new StoredSchemas();
+    private final Rollbacks rollbacks = new Rollbacks();
     private Timers timers = new Timers();
     private Sessions sessions = new Sessions();
     private FeedState feed = new FeedState();
@@ -81,6 +84,12 @@ public final class Service {
     private int clusterVersion;
     private long codeVersion;
 
+    /** Null unless the state can be rolled back. */
+    private @Nullable UndoableState undoable;
+
+    /** Null unless a test decides which exceptions are rolled back, in place of the cluster's version. */
+    private @Nullable Predicate<Exception> isExpected;
+
     /** Null while replicas are not compared. */
     @Nullable
     Digest digest;
@@ -110,6 +119,10 @@ public final class Service {
         service.schemas.onAttached();
         service.version().declare(stateMachine.highestVersion());
         service.codeVersion = stateMachine.codeVersion();
+        if (stateMachine.undoableState() instanceof UndoableState state) {
+            service.rollbacks.obstacle = state.obstacle();
+            service.undoable = service.rollbacks.obstacle == null ? state : null;
+        }
         return service;
     }
 
@@ -257,11 +270,66 @@ public final class Service {
         }
         feed.events().onTimer(timer, index, nowMs);
         effects.begin(index);
+        Object before = beginTransaction();
         try {
             stateMachine.onTimer(timer, index, nowMs);
+            effects.commit();
+        } catch (Exception e) {
+            if (!rollBack(before, e, "timer " + timer, null)) {
+                throw e;
+            }
         } finally {
-            effects.end();
+            end(before);
         }
+    }
+
+    /** Rule 18. @return null if an exception stops the replica */
+    private @Nullable Object beginTransaction() {
+        if (undoable == null || (clusterVersion < RuleVersions.ROLLBACKS && isExpected == null)) {
+            return null;
+        }
+        effects.beginTransaction();
+        return undoable.begin();
+    }
+
+    /** @param result null unless the input is a command. @return false if the exception stops the replica */
+    private boolean rollBack(@Nullable Object before, Exception cause, String input, @Nullable ResultWriter result) {
+        if (before == null || undoable == null || !effects.isInTransaction() || Rollbacks.hidesError(cause)) {
+            return false;
+        }
+        effects.rollBack();
+        if (!undoable.rollBack(before, cause) || (isExpected != null && !isExpected.test(cause))) {
+            return false;
+        }
+        if (result != null) {
+            result.discardWritten();
+            result.putBytes(Rollbacks.rejection(cause));
+        } else if (digest != null) {
+            digest.addRollback(effects.applyingIndex());
+        }
+        rollbacks.add(input, effects.applyingIndex(), cause);
+        return true;
+    }
+
+    private void end(@Nullable Object before) {
+        effects.end();
+        if (before != null && undoable != null) {
+            undoable.end();
+        }
+    }
+
+    /** Undoes the effects of the open transaction so far, for a state machine that runs its input again. */
+    public void undoEffects() {
+        effects.rollBack();
+    }
+
+    public Rollbacks rollbacks() {
+        return rollbacks;
+    }
+
+    /** For a test: only those exceptions are rolled back. */
+    void expectRollbacks(Predicate<Exception> expected) {
+        isExpected = expected;
     }
 
     /** An entry begins, after {@link #reach} where a timer was due: its time is the cluster's, and sessions end that are over by then. */
@@ -370,22 +438,18 @@ public final class Service {
     }
 
     void reportOpened(Session session) {
-        report(() -> {
-            if (recordsSessionEvent()) {
-                feed.events().onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs);
-            }
-            stateMachine.onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs);
-        });
+        report(
+                session,
+                () -> feed.events().onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs),
+                () -> stateMachine.onSessionOpened(session.publicId, session.owner, reachedIndex, nowMs));
     }
 
     void reportEnded(Session session, SessionEnd reason) {
         effects.outbox.onSessionsChanged();
-        report(() -> {
-            if (recordsSessionEvent()) {
-                feed.events().onSessionEnded(session.publicId, reason, reachedIndex, nowMs);
-            }
-            stateMachine.onSessionEnded(session.publicId, reason, reachedIndex, nowMs);
-        });
+        report(
+                session,
+                () -> feed.events().onSessionEnded(session.publicId, reason, reachedIndex, nowMs),
+                () -> stateMachine.onSessionEnded(session.publicId, reason, reachedIndex, nowMs));
     }
 
     /** One that neither the state machine nor a reader wants is only counted, so that every release numbers the others alike. */
@@ -397,15 +461,24 @@ public final class Service {
         return isWanted;
     }
 
-    private void report(Runnable event) {
+    private void report(Session session, Runnable toFeed, Runnable toStateMachine) {
         if (!sessions.has(RuleVersions.SESSION_EVENTS)) {
             return;
         }
+        if (recordsSessionEvent()) {
+            toFeed.run();
+        }
         effects.begin(reachedIndex);
+        Object before = beginTransaction();
         try {
-            event.run();
+            toStateMachine.run();
+            effects.commit();
+        } catch (Exception e) {
+            if (!rollBack(before, e, "an event of session " + session.publicId, null)) {
+                throw e;
+            }
         } finally {
-            effects.end();
+            end(before);
         }
     }
 
@@ -564,10 +637,16 @@ public final class Service {
     public void apply(Command command, ResultWriter result) {
         nowMs = Math.max(nowMs, command.clusterTimeMs());
         effects.begin(command.index(), command.session());
+        Object before = beginTransaction();
         try {
             stateMachine.apply(command, result);
+            effects.commit();
+        } catch (Exception e) {
+            if (!rollBack(before, e, "the command", result)) {
+                throw e;
+            }
         } finally {
-            effects.end();
+            end(before);
         }
     }
 
@@ -579,6 +658,7 @@ public final class Service {
     /** Gives up the blocks that are kept for future results. */
     void releaseBuffers() {
         sessions.releaseBuffers();
+        effects.releaseBuffers();
         resultMemory.update();
     }
 

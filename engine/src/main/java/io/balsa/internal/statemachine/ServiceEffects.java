@@ -10,11 +10,15 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The calls that a state machine makes to the engine: timers, messages, events, sessions and its schema. Loop thread. */
-final class ServiceEffects implements Effects {
+/**
+ * The calls that a state machine makes to the engine: timers, messages, events, sessions and its schema. In a transaction, messages wait for the
+ * commit, and the other effects can be undone. Loop thread.
+ */
+final class ServiceEffects implements Effects, HeldOutputs.Receiver {
     private static final FailureLog LOG = new FailureLog("io.balsa.node");
 
     Outbox outbox = Outbox.NOWHERE;
@@ -29,7 +33,14 @@ final class ServiceEffects implements Effects {
     /** Null until the first event. */
     private @Nullable UnsafeBuffer published;
 
+    /** Null until a transaction sends a message or ends a session. */
+    private @Nullable HeldOutputs held;
+
     private boolean isApplying;
+    private boolean isInTransaction;
+
+    /** Whether the transaction has had an effect. Most have none, and need no marks. */
+    private boolean isMarked;
 
     /** The session whose command is being applied; 0 for none. */
     private long caller;
@@ -55,8 +66,78 @@ final class ServiceEffects implements Effects {
         isApplying = true;
     }
 
+    /** After {@link #begin}. {@link #commit} or {@link #rollBack} follows. */
+    void beginTransaction() {
+        isInTransaction = true;
+    }
+
+    /** False too if the engine itself has failed in an effect, which leaves its state unknown. */
+    boolean isInTransaction() {
+        return isInTransaction;
+    }
+
+    /** Does nothing outside a transaction. */
+    void commit() {
+        isInTransaction = false;
+        if (isMarked) {
+            if (held != null) {
+                // The messages before an eviction still reach that session.
+                readmitAll(held.evicted);
+                held.releaseTo(this);
+            }
+            unmark();
+        }
+    }
+
+    /** Undoes the effects of the transaction, which stays open. */
+    void rollBack() {
+        if (isMarked) {
+            service.timers().rollBack();
+            service.feed().events().rollBack();
+            if (service.digest != null) {
+                service.digest.rollBack();
+            }
+            if (held != null) {
+                readmitAll(held.evicted);
+            }
+            unmark();
+        }
+    }
+
+    private void readmitAll(LongArrayList sessions) {
+        for (int i = 0; i < sessions.size(); i++) {
+            service.sessionTable().readmit(sessions.getLong(i));
+        }
+    }
+
+    private void mark() {
+        isMarked = true;
+        service.feed().events().mark(message.index());
+        if (service.digest != null) {
+            service.digest.mark();
+        }
+    }
+
+    private void unmark() {
+        isMarked = false;
+        service.timers().forgetSaved();
+        if (held != null) {
+            held.clear();
+        }
+    }
+
+    private HeldOutputs held() {
+        held = held == null ? new HeldOutputs(config.messages().budgetBytes()) : held;
+        return held;
+    }
+
+    void releaseBuffers() {
+        held = isApplying ? held : null;
+    }
+
     void end() {
         isApplying = false;
+        isInTransaction = false;
     }
 
     long applyingIndex() {
@@ -100,7 +181,7 @@ final class ServiceEffects implements Effects {
 
     @Override
     public void schedule(long timer, long atMs) {
-        requireApplying();
+        beforeChangeOf(timer);
         service.timers().schedule(timer, Math.max(atMs, service.nowMs() + 1));
         if (!LostTimers.isHandledBy(service.stateMachine())) {
             String problem = LostTimers.describe(service.stateMachine(), timer);
@@ -118,28 +199,63 @@ final class ServiceEffects implements Effects {
 
     @Override
     public boolean cancel(long timer) {
-        requireApplying();
+        beforeChangeOf(timer);
         return service.timers().cancel(timer);
+    }
+
+    private void beforeChangeOf(long timer) {
+        beforeEffect();
+        if (isInTransaction) {
+            service.timers().save(timer);
+        }
     }
 
     @Override
     public boolean send(long session, DirectBuffer buffer, int offset, int length) {
-        requireApplying();
+        beforeEffect();
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
         Session to = service.findPublicSession(session);
         if (to == null || to.isEvicted) {
             return false;
         }
-        to.messages(to.messages() + 1);
         if (service.digest != null) {
             service.digest.addMessage(session, buffer, offset, length);
         }
-        if (isTooLong(length, session)) {
-            outbox.skip(to.id, to.messages());
-            return true;
-        }
-        outbox.send(session, message.to(to.id, to.messages()).payload(buffer, offset, length), session == caller);
+        post(session, buffer, offset, length);
         return true;
+    }
+
+    private void post(long session, DirectBuffer buffer, int offset, int length) {
+        int sent = isTooLong(length, session) ? HeldOutputs.GAP : length;
+        if (isInTransaction) {
+            held().addMessage(session, buffer, offset, sent);
+        } else {
+            deliver(session, buffer, offset, sent);
+        }
+    }
+
+    @Override
+    public void deliver(long session, DirectBuffer buffer, int offset, int length) {
+        boolean isGap = length == HeldOutputs.GAP;
+        message.payload(buffer, offset, isGap ? 0 : length);
+        if (session == HeldOutputs.ALL) {
+            Session from = caller == 0 ? null : service.findPublicSession(caller);
+            outbox.broadcast(message.to(from == null || from.isEvicted ? 0 : from.id, 0), isGap);
+            service.sessionTable().broadcasts.count++;
+            return;
+        }
+        Session to = Objects.requireNonNull(service.findPublicSession(session));
+        to.messages(to.messages() + 1);
+        if (isGap) {
+            outbox.skip(to.id, to.messages());
+        } else {
+            outbox.send(session, message.to(to.id, to.messages()), session == caller);
+        }
+    }
+
+    @Override
+    public void evict(long session) {
+        service.sessionTable().evict(Objects.requireNonNull(service.findPublicSession(session)));
     }
 
     /** The limit may differ between replicas, so such a message counts like any other. @param session 0 for all */
@@ -157,7 +273,7 @@ final class ServiceEffects implements Effects {
 
     @Override
     public int sendToAllSessions(DirectBuffer buffer, int offset, int length) {
-        requireApplying();
+        beforeEffect();
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
         Sessions sessions = service.sessionTable();
         int receivers = mayManage() ? sessions.receivers() : 0;
@@ -172,16 +288,13 @@ final class ServiceEffects implements Effects {
                 service.digest.addMessage(session, buffer, offset, length);
             }
         }
-        Session from = caller == 0 ? null : service.findPublicSession(caller);
-        message.to(from == null || from.isEvicted ? 0 : from.id, 0).payload(buffer, offset, length);
-        outbox.broadcast(message, isTooLong(length, 0));
-        sessions.broadcasts.count++;
+        post(HeldOutputs.ALL, buffer, offset, length);
         return receivers;
     }
 
     @Override
     public void publish(String topic, DirectBuffer event, int offset, int length) {
-        requireApplying();
+        beforeEffect();
         Objects.requireNonNull(topic, "topic");
         Objects.checkFromIndexSize(offset, length, event.capacity());
         if (service.digest != null) {
@@ -189,7 +302,11 @@ final class ServiceEffects implements Effects {
         }
         published = published == null ? new UnsafeBuffer() : published;
         published.wrap(event, offset, length);
+        boolean wasInTransaction = isInTransaction;
+        // An exception of the store is this replica's own, and must stop it.
+        isInTransaction = false;
         service.feed().events().onPublished(topic, published, applyingIndex(), service.nowMs());
+        isInTransaction = wasInTransaction;
     }
 
     @Override
@@ -199,12 +316,15 @@ final class ServiceEffects implements Effects {
 
     @Override
     public boolean endSession(long session) {
-        requireApplying();
+        beforeEffect();
         Session open = mayManage() ? service.findPublicSession(session) : null;
         if (open == null || open.isEvicted) {
             return false;
         }
         service.sessionTable().evict(open);
+        if (isInTransaction) {
+            held().addEviction(session);
+        }
         if (service.digest != null) {
             service.digest.addEviction(session);
         }
@@ -228,12 +348,15 @@ final class ServiceEffects implements Effects {
         return canManageSessions();
     }
 
-    /** At any other time the replicas would not do the same. */
-    private void requireApplying() {
+    /** Before each effect. At any other time the replicas would not do the same. */
+    private void beforeEffect() {
         if (!isApplying) {
             throw new IllegalStateException(
                     "timers are set, messages sent, events published and sessions ended only from apply, onTimer,"
                             + " onTimeReset, onVersionRaised, onSessionOpened or onSessionEnded");
+        }
+        if (isInTransaction && !isMarked) {
+            mark();
         }
     }
 }

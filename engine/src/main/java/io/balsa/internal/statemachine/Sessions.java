@@ -191,6 +191,18 @@ final class Sessions {
         evicted.put(session.publicId, session);
     }
 
+    /** Reverses {@link #evict}. No broadcast may have been counted since. */
+    void readmit(long publicId) {
+        TreeMap<Long, Session> all = Objects.requireNonNull(evicted);
+        Session session = Objects.requireNonNull(all.remove(publicId));
+        evicted = all.isEmpty() ? null : all;
+        session.isEvicted = false;
+        session.listenTo(broadcasts);
+        if (listed != null) {
+            listed.add(publicId);
+        }
+    }
+
     boolean hasEvictions() {
         return evicted != null;
     }

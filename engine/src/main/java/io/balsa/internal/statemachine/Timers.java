@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ final class Timers {
     /** So many timers are written or read at a time. */
     private static final int CHUNK = 256;
 
+    /** The numbers that {@link #save} keeps of a timer. */
+    private static final int SAVED = 3;
+
     private @Nullable Timer root;
 
     /** Allocated with the first timer, because many groups of a host never have one. */
@@ -39,6 +43,9 @@ final class Timers {
     private boolean hasEra;
     private long setBackMs;
     private long hash;
+
+    /** For each change of the open transaction: the timer's id, and the deadline and number that it had, or 0. Null until there is one. */
+    private @Nullable LongArrayList replaced;
 
     private static final class Timer {
         final long id;
@@ -102,6 +109,34 @@ final class Timers {
         root = insert(root, timer);
         hash += timer.hash();
         nextAtMs = Math.min(nextAtMs, atMs);
+    }
+
+    /** Before a change of that timer which {@link #rollBack} may undo. */
+    void save(long id) {
+        Timer timer = byId == null ? null : byId.get(id);
+        replaced = replaced == null ? new LongArrayList() : replaced;
+        replaced.addLong(id);
+        replaced.addLong(timer == null ? 0 : timer.atMs);
+        replaced.addLong(timer == null ? 0 : timer.number);
+    }
+
+    /** Restores the saved timers with their numbers, and so in their order. Only that matters of the numbers, so none is used again. */
+    void rollBack() {
+        for (int at = replaced == null ? -1 : replaced.size() - SAVED; replaced != null && at >= 0; at -= SAVED) {
+            if (replaced.getLong(at + 1) == 0) {
+                cancel(replaced.getLong(at));
+            } else {
+                add(replaced.getLong(at), replaced.getLong(at + 1), replaced.getLong(at + 2));
+            }
+        }
+    }
+
+    void forgetSaved() {
+        if (replaced != null && replaced.size() > SAVED * CHUNK) {
+            replaced = null;
+        } else if (replaced != null) {
+            replaced.clear();
+        }
     }
 
     private void index(Timer timer) {

@@ -7,13 +7,19 @@ import io.balsa.config.BalsaConfig;
 import io.balsa.internal.eventloop.BackgroundTasks;
 import io.balsa.internal.statemachine.FeedEvents;
 import io.balsa.internal.wire.NewEvent;
+import io.balsa.internal.wire.StoredEvent;
 import io.balsa.spi.EventStore.Span;
 import io.balsa.testing.MemoryEventStore;
 import java.io.Flushable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EventLogTest {
     private static final BalsaConfig CONFIG = BalsaConfig.parse("""
@@ -73,6 +79,54 @@ class EventLogTest {
 
         assertThat(store.list().stream().mapToInt(Span::length).sum()).isEqualTo(500 * 100);
         assertThat(waiting.missingFrom(1)).isNull();
+    }
+
+    /** From a few events in the tail to many files, among events that stay, also of the same index. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noFileKeepsAnEventThatWasRolledBack(boolean isOnHost) throws IOException {
+        EventMemory memory = new EventMemory(
+                CONFIG.limits().toBuilder().maxFeedEventBytes(16 * 1024).build());
+        EventLog events = new EventLog(memory, store, new BackgroundTasks(_ -> {}));
+        store.onWrite = isOnHost ? events::endTail : () -> {};
+        SplittableRandom random = new SplittableRandom(1);
+        List<String> kept = new ArrayList<>();
+        for (int input = 0, index = 1, number = 0; input < 600; input++) {
+            if (random.nextBoolean()) {
+                index++;
+                number = 0;
+            }
+            boolean fails = input > 0 && random.nextBoolean();
+            int count = 1 + random.nextInt(random.nextInt(10) == 0 ? 400 : 12);
+            events.mark();
+            for (int i = 1; i <= count; i++) {
+                events.add(event(index, number + i, fails ? 62 : 63));
+                if (!fails) {
+                    kept.add(index + "/" + (number + i) + " of 100");
+                }
+            }
+            if (fails) {
+                events.rollBack(index, number);
+            } else {
+                number += count;
+            }
+            assertThat(memory.hasRoom(0)).isTrue();
+        }
+        store.onWrite = () -> {};
+        Objects.requireNonNull(events.onSnapshot(1000, true, true)).flush();
+        store.losePower();
+
+        List<String> stored = new ArrayList<>();
+        for (Span span : store.list().stream().sorted().toList()) {
+            EventBlock block = Objects.requireNonNull(EventBlock.of(store.read(span), span.from(), span.to()));
+            for (int at = 0; at < block.length(); at = block.after(at)) {
+                stored.add(block.indexAt(at) + "/" + StoredEvent.number(block.bytes(), at) + " of "
+                        + (block.after(at) - at));
+            }
+        }
+        assertThat(stored).isEqualTo(kept);
+        assertThat(events.addedBytes()).isEqualTo(100L * kept.size());
+        assertThat(events.missingFrom(2)).isNull();
     }
 
     private static NewEvent event(long index, int number, int length) {

@@ -31,8 +31,8 @@ class FeedStateTest {
         assertThat(events.quietFrom()).isEqualTo(5);
         List<String> stored = new ArrayList<>();
 
-        events.recordTo(
-                event -> stored.add(event.kind + " " + event.subject + " at " + event.index + ", " + event.timeMs));
+        events.recordTo(new ListedEvents(
+                stored, event -> event.kind + " " + event.subject + " at " + event.index + ", " + event.timeMs));
 
         assertThat(stored).containsExactly("TIMER 1 at 7, 7000", "TIMER 2 at 7, 7000", "TIMER 3 at 9, 9000");
         assertThat(events.quietFrom()).isEqualTo(10);

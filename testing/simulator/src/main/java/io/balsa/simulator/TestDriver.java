@@ -25,7 +25,8 @@ import java.util.function.Supplier;
  * Runs a state machine in a unit test, with the code of a replica but without threads, files or a network. Every call is complete when it
  * returns, and nothing needs closing. One thread.
  *
- * <p>An exception that would stop a node is thrown as a {@link StateMachineException}, and stops the driver too.
+ * <p>An exception of a command, a timer or a session event is thrown as a {@link StateMachineException}, and stops the driver, unless the test
+ * {@linkplain #expectRollbacks expects} it.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -122,6 +123,21 @@ public final class TestDriver<C, Q, R> {
      */
     public List<CommandFeed.Event> events() {
         return List.copyOf(replica.events);
+    }
+
+    /**
+     * From now on, a typed state machine that throws an exception of that type is rolled back as on a node, and a command is then rejected.
+     * Any other exception still stops the driver.
+     *
+     * @throws IllegalStateException if a part of the state cannot be rolled back
+     */
+    public void expectRollbacks(Class<? extends Exception> type) {
+        replica.expectRollbacks(type);
+    }
+
+    /** The {@linkplain #expectRollbacks expected} exceptions so far, in order, and none again after a restart. */
+    public List<Exception> rollbacks() {
+        return List.copyOf(replica.rollbacks);
     }
 
     /** The driver's own session, which opens at its first use. */

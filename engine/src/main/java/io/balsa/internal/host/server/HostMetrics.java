@@ -1,6 +1,7 @@
 package io.balsa.internal.host.server;
 
 import io.balsa.internal.divergence.DivergenceMetrics;
+import io.balsa.internal.runtime.StateGauges;
 import io.balsa.internal.runtime.StorageMetrics;
 import io.balsa.metrics.Metric;
 import io.balsa.metrics.NodeMetrics;
@@ -34,6 +35,7 @@ public final class HostMetrics {
         all.addAll(host.totals().load().metrics());
         all.addAll(host.gauges().metrics());
         all.addAll(StorageMetrics.of(host.storage().counters()));
+        all.add(StateGauges.rollbacks(host.totals().rollbacks()));
         all.addAll(DivergenceMetrics.gauges(host.fenced(), host.disputed()));
         all.addAll(DivergenceMetrics.counters(
                 host.totals().divergences(), host.totals().repairs()));

@@ -47,8 +47,15 @@ public record HostSummary(
         StateGauges gauges) {
 
     /** Counters summed over all replicas since the start, also over those that are gone. */
-    public record Totals(long commands, long applied, long elections, long divergences, long repairs, LoadTotals load) {
-        static final Totals NONE = new Totals(0, 0, 0, 0, 0, LoadTotals.NONE);
+    public record Totals(
+            long commands,
+            long applied,
+            long elections,
+            long divergences,
+            long repairs,
+            long rollbacks,
+            LoadTotals load) {
+        static final Totals NONE = new Totals(0, 0, 0, 0, 0, 0, LoadTotals.NONE);
 
         Totals plus(Replica replica) {
             LoopView loop = replica.loop();
@@ -60,6 +67,7 @@ public record HostSummary(
                             elections + loop.counters().get(Counter.ELECTIONS),
                             divergences + loop.counters().get(Counter.DIVERGENCES),
                             repairs + loop.counters().get(Counter.DIVERGENCE_REPAIRS),
+                            rollbacks + loop.service().rollbacks().count(),
                             load.plus(loop.load()));
         }
     }

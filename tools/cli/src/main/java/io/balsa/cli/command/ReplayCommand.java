@@ -6,7 +6,6 @@ import io.balsa.internal.replay.Comparison;
 import io.balsa.internal.replay.ContextLoader;
 import io.balsa.internal.replay.Input;
 import io.balsa.internal.replay.Limits;
-import io.balsa.internal.replay.Observer;
 import io.balsa.internal.replay.OutOfRangeException;
 import io.balsa.internal.replay.Replayer;
 import io.balsa.internal.replay.UnknownCommitException;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Spec;
             "Replays a log through your state machine, without changing the cluster.",
             "It reads a data directory, a backup or a running cluster, names the command that throws, compares two"
                     + " versions, and can write a backup of the state that it reached.",
-            "It exits with 1 if the state machine throws or the versions differ."
+            "It exits with 1 if an exception stops the state machine, or the versions differ."
         },
         mixinStandardHelpOptions = true)
 final class ReplayCommand implements Callable<Integer> {
@@ -191,7 +190,9 @@ final class ReplayCommand implements Callable<Integer> {
 
     private boolean replay(Comparison.Version version, ReplayReport report) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        try (Replayer replayer = version.open(prints ? text.printingTo(out, bounds.fromIndex()) : Observer.NONE)) {
+        long from = bounds.fromIndex();
+        try (Replayer replayer =
+                version.open(prints ? text.printingTo(out, from) : text.printingRollbackTo(out, from))) {
             try {
                 while (replayer.advanceTo(replayer.index() + STEP)) {
                     if (prints && out.checkError()) {

@@ -50,6 +50,9 @@ final class ReplayReport {
                 replay.index(),
                 replay.clusterTimeMs() == 0 ? "" : ", of " + Instant.ofEpochMilli(replay.clusterTimeMs()),
                 (System.nanoTime() - beganNs) / 1e9);
+        if (replay.rollbacks() > 0) {
+            out.println("commands, timers and session events that threw and were rolled back: " + replay.rollbacks());
+        }
         long hash = replay.stateHash();
         if (hash != 0) {
             out.println("the state hash is " + Long.toHexString(hash));

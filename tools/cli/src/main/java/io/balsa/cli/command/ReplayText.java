@@ -7,6 +7,7 @@ import io.balsa.api.StateMachine.SessionEnd;
 import io.balsa.api.TimeReset;
 import io.balsa.internal.replay.Comparison;
 import io.balsa.internal.replay.Observer;
+import io.balsa.spi.LogText;
 import io.balsa.typed.internal.binary.BinaryPrinter;
 import io.balsa.typed.internal.schema.Schema;
 import io.balsa.typed.internal.schema.SchemaText;
@@ -91,13 +92,35 @@ final class ReplayText implements Comparison.Printer {
         return new Lines(out, fromIndex);
     }
 
-    private final class Lines implements Observer {
-        private final PrintWriter out;
-        private final long fromIndex;
+    /** Prints the first input from that index on that is rolled back, with its stack trace. */
+    Observer printingRollbackTo(PrintWriter out, long fromIndex) {
+        return new FirstRollback(out, fromIndex);
+    }
 
-        Lines(PrintWriter out, long fromIndex) {
+    private class FirstRollback implements Observer {
+        final PrintWriter out;
+        final long fromIndex;
+        private boolean hasPrinted;
+
+        FirstRollback(PrintWriter out, long fromIndex) {
             this.out = out;
             this.fromIndex = fromIndex;
+        }
+
+        @Override
+        public void onRollback(Object input, long index, Exception cause) {
+            if (!hasPrinted && index >= fromIndex) {
+                hasPrinted = true;
+                out.println("the first rollback is at index " + index + ", of "
+                        + (input instanceof Command command ? "the command " + command(command) : input));
+                LogText.escape(cause).printStackTrace(out);
+            }
+        }
+    }
+
+    private final class Lines extends FirstRollback {
+        Lines(PrintWriter out, long fromIndex) {
+            super(out, fromIndex);
         }
 
         @Override
@@ -108,6 +131,12 @@ final class ReplayText implements Comparison.Printer {
         @Override
         public void onResult(Command command, DirectBuffer result, boolean isCompared) {
             print(command.index(), () -> "  returns " + result(result));
+        }
+
+        @Override
+        public void onRollback(Object input, long index, Exception cause) {
+            print(index, () -> "  throws " + cause.getClass().getName() + ", and is rolled back");
+            super.onRollback(input, index, cause);
         }
 
         @Override

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,12 +133,27 @@ public final class Part {
 
     /** This part and all below it, in an order that depends only on the types. */
     List<Part> reachable() {
+        return reachable(_ -> true);
+    }
+
+    private List<Part> reachable(Predicate<Part> isEntered) {
         List<Part> found = new ArrayList<>(List.of(this));
         Set<Part> seen = new HashSet<>(found);
         for (int i = 0; i < found.size(); i++) {
-            found.get(i).children.stream().filter(seen::add).forEach(found::add);
+            if (isEntered.test(found.get(i))) {
+                found.get(i).children.stream().filter(seen::add).forEach(found::add);
+            }
         }
         return found;
+    }
+
+    /** Describes a part outside the tables whose type allows changes in place; null if there is none. */
+    public @Nullable String findMutableBesideTables() {
+        return reachable(part -> !part.isTable()).stream()
+                .filter(part -> part.mayBeMutable() && !part.isTable())
+                .map(part -> part.path + " is a mutable " + part.type.raw().getSimpleName())
+                .findFirst()
+                .orElse(null);
     }
 
     /** Describes everything about the types that a hash depends on. */

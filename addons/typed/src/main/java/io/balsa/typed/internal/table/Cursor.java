@@ -67,9 +67,7 @@ class Cursor {
             return new Key(Leaf.head(leaf, at));
         }
         Object object = Leaf.tag(leaf, at) == Forms.PAIR ? parent.pair(slot, at).key() : null;
-        Key key = new Key(object, Leaf.keyLength(leaf, at));
-        key.length = Leaf.keyLength(leaf, at);
-        key.isStopped = object != null; // it may have been, and comparing the objects is never wrong
+        Key key = Key.stored(object, Leaf.keyLength(leaf, at));
         Leaf.copyKey(leaf, at, key.bytes);
         return key;
     }

@@ -28,6 +28,14 @@ class Key extends RowWriter {
         this.bytes = new byte[capacity + Bytes.PADDING];
     }
 
+    /** The key of a row in a leaf, whose bytes the caller fills in. @param object null unless the leaf holds it */
+    static Key stored(@Nullable Object object, int length) {
+        Key key = new Key(object, length);
+        key.length = length;
+        key.isStopped = object != null; // it may have been, and comparing the objects is never wrong
+        return key;
+    }
+
     /** True of a key that has no form, which is always compared as an object. */
     boolean isUnencoded() {
         return isStopped && length == 0;

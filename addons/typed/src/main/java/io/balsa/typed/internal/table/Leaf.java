@@ -456,6 +456,21 @@ final class Leaf {
                 : row.key.compareToPrefix(leaf, end(leaf) - prefix, prefix) == 0;
     }
 
+    /** For a leaf that is not packed: the bytes of the prefix, a head and an entry. */
+    static int wholeLength(byte[] leaf, int at) {
+        return prefixLength(leaf) + Long.BYTES + distance(leaf, at) - distance(leaf, at - 1);
+    }
+
+    /** Copies those to a padded array, where they begin with the bytes of the key. @return the row's offset among them */
+    static int copyWhole(byte[] leaf, int at, byte[] target, int offset, int length) {
+        int head = prefixLength(leaf);
+        int entry = head + Long.BYTES;
+        Bytes.copyWords(leaf, end(leaf) - head, target, offset, head);
+        Bytes.putNumber(target, offset + head, Bytes.getLong(leaf, HEADER + at * SLOT), Long.BYTES);
+        System.arraycopy(leaf, entryOffset(leaf, at), target, offset + entry, length - entry);
+        return Math.max(entry, keyLength(leaf, at));
+    }
+
     /** The bytes that {@link #insert} takes. */
     static int lengthOf(byte[] leaf, Row row) {
         return isPacked(leaf) ? stride(leaf) : SLOT + suffixLength(row.key.length, prefixLength(leaf)) + row.length;

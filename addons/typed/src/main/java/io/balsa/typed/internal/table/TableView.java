@@ -123,7 +123,7 @@ public class TableView<K, V> extends AbstractMap<K, V> implements NavigableMap<K
     @Override
     public void putAll(Map<? extends K, ? extends V> rows) {
         if (tree.size == 0 && range.isAll() && rows instanceof TableView<?, ?> other && other.range.isAll()) {
-            tree.share(other.tree);
+            tree.fillFrom(other.tree);
         } else {
             super.putAll(rows);
         }

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An operation descends once, to {@link #find} its key. It walks the path again only to copy, split or merge pages. The root is always a
  * branch, no leaf is empty, and every other branch has at least two children. Reads change nothing, so threads may share them.
+ *
+ * <p>In a transaction, each write first notes in the {@link UndoLog} the row that it replaces. Once the log has the whole tree, it needs no more.
  */
-final class Tree {
+final class Tree implements UndoLog.Target {
     /** The objects of so many rows fit the processor's caches. */
     static final int SMALL_SIZE = 4096;
     /** A leaf with fewer rows is merged with a neighbour, if both together leave room. */
@@ -26,6 +28,9 @@ final class Tree {
     private static final int MAX_MERGED_SIZE = Leaf.MAX_SIZE * 7 / 8;
     /** Less than half, so that a branch that was just split is not merged at once. Branches on the right edge may be smaller. */
     private static final int MIN_BRANCH_SIZE = Branch.MAX_SIZE * 3 / 8;
+
+    /** A transaction that writes more than this share of the rows has touched most pages, so copying those takes less memory than the log. */
+    private static final int LOGGED_SHARE = 16;
 
     private static final Branch EMPTY = new Branch(0, true, true, 0);
     private static final Layout NO_LAYOUT = new Layout(Long.class, null);
@@ -69,6 +74,22 @@ final class Tree {
     private @Nullable WeakReference<Tree> savedFor;
     /** In place of {@link #root} if the lender saves its leaves, so that no search can read them. */
     private @Nullable Branch scannedRoot;
+
+    /** Of the thread that wrote last. */
+    private @Nullable UndoLog undoLog = UndoLog.find(null);
+
+    /**
+     * The transaction of that log which needs no more records. The one that made this tree needs none: it may be a constant of a class, which
+     * only this replica has initialized there.
+     */
+    private long savedIn = undoLog == null ? 0 : undoLog.transaction;
+
+    /** As {@link #share}, for an empty tree that may be a part of the state. */
+    void fillFrom(Tree source) {
+        ReadOnlyScope.requireWritable(madeIn);
+        saveBeforeDropping();
+        share(source);
+    }
 
     /** Replaces the rows by those of another tree, in constant time. */
     void share(Tree source) {
@@ -140,10 +161,108 @@ final class Tree {
 
     void clear() {
         ReadOnlyScope.requireWritable(madeIn);
+        saveBeforeDropping();
         root = EMPTY;
         size = 0;
         hash = 0;
         modifications++;
+    }
+
+    /** Null unless this thread is in a transaction that must note a write to this tree. */
+    @SuppressWarnings("ReferenceEquality")
+    private @Nullable UndoLog openLog() {
+        UndoLog log = UndoLog.find(undoLog);
+        if (log != undoLog) {
+            undoLog = log;
+            savedIn = 0;
+        }
+        return log != null && log.isOpen && log.transaction != savedIn ? log : null;
+    }
+
+    /** The pages are about to be dropped, so they cannot change. */
+    private void saveBeforeDropping() {
+        if (openLog() instanceof UndoLog log) {
+            saveWhole(log);
+        }
+    }
+
+    private void saveWhole(UndoLog log) {
+        log.select(this);
+        log.pushObject(root);
+        log.pushObject(layout);
+        log.pushObject(encoder);
+        log.push(size);
+        log.push(epoch);
+        log.push(hash);
+        log.endRecord(UndoLog.WHOLE);
+        savedIn = log.transaction;
+    }
+
+    /** For an existing row. Does not pass the cursor on, so that the JIT need not allocate it. */
+    private void beforeWrite(Cursor found) {
+        beforeWrite(found.parent, found.slot, found.leaf, found.at, null);
+    }
+
+    private void beforeWrite(Branch parent, int slot, byte[] leaf, int at, @Nullable Object newKey) {
+        UndoLog log = openLog();
+        if (log == null) {
+            return;
+        }
+        if (size == 0) {
+            saveWhole(log);
+        } else if (log.records > SMALL_SIZE && log.records > size / LOGGED_SHARE) {
+            saveWhole(log);
+            new Tree().borrow(this, log.newLoan());
+        } else if (newKey != null) {
+            saveAbsence(log, newKey);
+        } else if (Leaf.isPacked(leaf)) {
+            log.select(this);
+            log.pushPackedRow(leaf, at, layout.stride);
+        } else {
+            log.select(this);
+            log.pushRow(parent, slot, leaf, at);
+        }
+    }
+
+    private void saveAbsence(UndoLog log, Object key) {
+        log.select(this);
+        if (layout.hasNumericKeys) {
+            log.push(layout.toNumber(key));
+        } else {
+            log.pushObject(key);
+        }
+        log.endRecord(UndoLog.ABSENCE);
+    }
+
+    /** The write that followed the record may have failed, so this assumes nothing about the present row. */
+    @Override
+    public void undo(long header, UndoLog log) {
+        if (header == UndoLog.ABSENCE) {
+            removeIfFound(layout.hasNumericKeys ? findNumber(log.pop()) : find(log.popObject()));
+        } else if (header == UndoLog.WHOLE) {
+            hash = log.pop();
+            // Any tree may have shared these pages meanwhile.
+            sharedEpoch = Math.max(epoch, log.pop());
+            epoch = sharedEpoch + 1;
+            lent = null;
+            size = (int) log.pop();
+            encoder = (RowEncoder) log.popObject();
+            layout = (Layout) log.popObject();
+            root = (Branch) log.popObject();
+            modifications++;
+        } else {
+            Row row = log.popRow(header, layout.hasNumericKeys);
+            removeIfFound(find(row.key));
+            place(size == 0 ? new Cursor(this) : find(row.key), row);
+            Cursor placed = find(row.key);
+            hash += RowType.hashOfRow(placed.keyHash(), placed.valueHash());
+        }
+    }
+
+    private void removeIfFound(Cursor found) {
+        if (found.isFound()) {
+            remove(found);
+        }
     }
 
     /** Before the first row. */
@@ -317,6 +436,7 @@ final class Tree {
         if (!found.isFound()) {
             return add(found.copy(), key, value);
         }
+        beforeWrite(found);
         return value != null && isPackable(found.leaf, value) && overwrite(found.leaf, found.at, value)
                 ? value
                 : update(found.copy(), old, value);
@@ -379,6 +499,7 @@ final class Tree {
     }
 
     private @Nullable Object add(Cursor found, Object key, @Nullable Object value) {
+        beforeWrite(found.parent, found.slot, found.leaf, found.at, key);
         if (size == 0) {
             adopt(Layout.of(key, value));
         } else if (value != null && addPacked(found, key, value)) {
@@ -386,6 +507,11 @@ final class Tree {
         }
         Row row = encoder.newRow(
                 found.searched == null ? layout.encode(key) : found.searched, value, size < smallSize, 0);
+        place(found, row);
+        return row.value;
+    }
+
+    private void place(Cursor found, Row row) {
         if (size == 0) {
             root = new Branch(epoch, true, layout.hasNumericKeys, 1);
             insertLeaf(root, 0, List.of(row), FIRST_SPARE_ROWS);
@@ -395,7 +521,6 @@ final class Tree {
         hash += row.hash;
         size++;
         modifications++;
-        return row.value;
     }
 
     private @Nullable Object replace(Cursor found, @Nullable Object value) {
@@ -510,6 +635,7 @@ final class Tree {
             clear();
             return;
         }
+        beforeWrite(found);
         long oldHash = RowType.hashOfRow(found.keyHash(), found.valueHash());
         makeWritable(found);
         int left = Leaf.size(found.leaf) - 1;

@@ -521,7 +521,7 @@ class TreeTest {
                 .sum();
     }
 
-    private static long sumOfPages(Object table) {
+    static long sumOfPages(Object table) {
         long sum = 0;
         for (PageScan rows = new PageScan(table); rows.next(); ) {
             sum += Tables.hashOfRow(rows.key(), rows.value());

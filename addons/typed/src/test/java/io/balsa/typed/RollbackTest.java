@@ -1,0 +1,166 @@
+package io.balsa.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.api.Identity;
+import io.balsa.node.StateMachineException;
+import io.balsa.simulator.TestDriver;
+import io.balsa.typed.Cards.Break;
+import io.balsa.typed.Cards.Hold;
+import io.balsa.typed.Cards.Remind;
+import io.balsa.typed.Cards.Request;
+import io.balsa.typed.Cards.Reverse;
+import io.balsa.typed.Scripted.Format;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.pcollections.TreePMap;
+
+/** A command, a timer and a session event of a typed service are transactions. */
+class RollbackTest {
+    private final TestDriver<Request, String, String> cards = TestDriver.of(Cards.PROTOCOL, Cards::new);
+
+    private List<Object> visible() {
+        return List.of(cards.query(""), cards.events(), cards.messages());
+    }
+
+    @Test
+    void aMissingNullCheckFailsOnlyItsCommand() {
+        cards.expectRollbacks(NullPointerException.class);
+        cards.submit(new Hold(8, 100));
+        List<Object> before = visible();
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cards.submit(new Reverse(7)))
+                .withMessageContaining("threw java.lang.NullPointerException")
+                .withMessageNotContaining("hold 7");
+
+        assertThat(visible()).isEqualTo(before);
+        assertThat(cards.rollbacks()).singleElement().extracting("message").isEqualTo("hold 7");
+        cards.restart();
+        cards.advance(Duration.ofMillis(Cards.HOLD_MS));
+        assertThat(cards.events().stream().map(Cards.EVENTS::decode)).containsExactly("held 8", "expired 8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reasonToReject", "accepts"})
+    void aCheckThatThrowsRejectsItsCommand(String method) {
+        cards.expectRollbacks(NullPointerException.class);
+
+        assertThatIllegalArgumentException().isThrownBy(() -> cards.submit(new Break(method)));
+
+        assertThat(cards.rollbacks()).hasSize(1);
+        assertThat(cards.submit(new Hold(1, 1))).isEqualTo("ok");
+    }
+
+    @Test
+    void aTimerIsRolledBackAndDoesNotFireAgain() {
+        cards.expectRollbacks(NullPointerException.class);
+        cards.submit(new Remind(3));
+        List<Object> before = visible();
+
+        cards.advance(Duration.ofDays(1));
+
+        assertThat(cards.rollbacks()).hasSize(1);
+        assertThat(visible()).isEqualTo(before);
+    }
+
+    @Test
+    void aSessionOpensAndEndsAlthoughItsEventsAreRolledBack() {
+        cards.expectRollbacks(NullPointerException.class);
+        cards.submit(new Hold(0, 5));
+        List<Object> before = visible();
+
+        var session = cards.openSession(new Identity(Cards.FAILS_TO_OPEN, Identity.Role.WRITE));
+        assertThat(session.isOpen()).isTrue();
+        session.expire();
+
+        assertThat(session.isOpen()).isFalse();
+        assertThat(session.messages()).isEmpty();
+        assertThat(cards.rollbacks()).hasSize(2);
+        assertThat(visible()).isEqualTo(before);
+    }
+
+    @Test
+    void aTestFailsUnlessItExpectsTheException() {
+        assertThatThrownBy(() -> cards.submit(new Reverse(7)))
+                .isInstanceOf(StateMachineException.class)
+                .hasCauseInstanceOf(NullPointerException.class);
+
+        var other = TestDriver.of(Cards.PROTOCOL, Cards::new);
+        other.expectRollbacks(ArithmeticException.class);
+        other.submit(new Remind(3));
+        assertThatThrownBy(() -> other.advance(Duration.ofDays(1))).isInstanceOf(StateMachineException.class);
+    }
+
+    @Test
+    void anErrorStopsTheReplica() {
+        cards.expectRollbacks(Exception.class);
+
+        assertThatThrownBy(() -> cards.submit(new Break("apply"))).isInstanceOf(AssertionError.class);
+        assertThatIllegalStateException().isThrownBy(() -> cards.query(""));
+    }
+
+    @Test
+    void aFixNeedsANewVersion() {
+        cards.expectRollbacks(NullPointerException.class);
+        assertThatIllegalArgumentException().isThrownBy(() -> cards.submit(new Reverse(7)));
+
+        assertThatThrownBy(() -> cards.upgrade(Cards.FixedWithoutVersion::new))
+                .hasMessageContaining("replicas would diverge");
+        cards.upgrade(Cards.Fixed::new);
+
+        assertThat(cards.submit(new Reverse(7))).isEqualTo("no such hold");
+        assertThat(cards.rollbacks()).hasSize(1);
+    }
+
+    sealed interface Phase {}
+
+    record Open(Optional<Table<Long, List<byte[]>>> rows) implements Phase {}
+
+    record Nested(Phase phase, TreePMap<String, Table<Long, Long>> byTenant, String name) {}
+
+    record WithList(Table<Long, Long> rows, List<String> admins) {}
+
+    record WithBytes(byte[] key) {}
+
+    record Deep(Optional<WithBytes> inner) {}
+
+    record WithMap(TreeMap<String, Table<Long, Long>> byTenant) {}
+
+    private static <S> @Nullable String obstacleOf(Class<S> type, S state) {
+        return new Scripted<>(Format.BINARY, type, state).undoableState().obstacle();
+    }
+
+    @Test
+    void onlyTablesAndImmutableValuesCanBeRolledBack() {
+        assertThat(obstacleOf(Long.class, 0L)).isNull();
+        assertThat(obstacleOf(Nested.class, new Nested(new Open(Optional.empty()), TreePMap.empty(), "")))
+                .isNull();
+        assertThat(obstacleOf(WithList.class, new WithList(new Table<>(), List.of())))
+                .isEqualTo("WithList.admins is a mutable List");
+        assertThat(obstacleOf(Deep.class, new Deep(Optional.empty()))).isEqualTo("WithBytes.key is a mutable byte[]");
+        assertThat(obstacleOf(WithMap.class, new WithMap(new TreeMap<>())))
+                .isEqualTo("WithMap.byTenant is a mutable TreeMap");
+    }
+
+    @Test
+    void aTestCannotExpectRollbacksOfAnotherState() {
+        var driver = TestDriver.of(
+                Format.BINARY.protocol(),
+                () -> new Scripted<>(Format.BINARY, WithList.class, new WithList(new Table<>(), new ArrayList<>())));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> driver.expectRollbacks(Exception.class))
+                .withMessageContaining("WithList.admins");
+    }
+}

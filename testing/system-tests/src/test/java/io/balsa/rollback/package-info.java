@@ -1,0 +1,5 @@
+/** Commands that throw and are rolled back, on real nodes and hosts. */
+@NullMarked
+package io.balsa.rollback;
+
+import org.jspecify.annotations.NullMarked;
