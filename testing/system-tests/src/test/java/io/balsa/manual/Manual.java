@@ -30,6 +30,7 @@ record Manual(Path root) {
         import io.balsa.micrometer.*;
         import io.balsa.node.*;
         import io.balsa.transport.aeron.*;
+        import io.balsa.typed.TypedOutcome;
         import io.micrometer.core.instrument.MeterRegistry;
         import java.nio.*;
         import java.nio.file.*;

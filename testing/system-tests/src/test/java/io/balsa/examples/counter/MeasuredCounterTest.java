@@ -9,16 +9,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The README's counter is measured with the README's command, in real forks, and compared with the file in the page on tuning. */
+/** The README's counter is measured with the first page's command, in real forks, and compared with the file in the page on tuning. */
 @Tag("thorough")
 class MeasuredCounterTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
+    private static final String FIRST_PAGE = "docs/getting-started.md";
+    private static final String JAVA = "(?s)```java\n(.*?)```";
 
     @TempDir
     private Path project;
@@ -26,14 +29,15 @@ class MeasuredCounterTest {
     @Test
     void aChangedKeyShowsInTheComparison() throws IOException {
         Path target = Files.createDirectory(project.resolve("target"));
-        Path classes = Javac.compile(
-                Files.createDirectory(project.resolve("build")), find("README.md", "(?s)```java\n(.*?)```"));
+        List<String> sources = new ArrayList<>(find("README.md", JAVA));
+        sources.addAll(find(FIRST_PAGE, JAVA));
+        Path classes = Javac.compile(Files.createDirectory(project.resolve("build")), sources);
         Files.move(classes, target.resolve("classes"));
         Files.copy(ROOT.resolve("examples/starter/node1.conf"), project.resolve("node1.conf"));
         Files.writeString(
                 project.resolve("tuned.conf"),
                 find("docs/tuning.md", "(?s)```hocon\n(# tuned.conf\n.*?)```").getFirst());
-        String command = find("README.md", "(?m)^\\.\\./balsa/balsa bench (commit .*)$")
+        String command = find(FIRST_PAGE, "(?m)^\\.\\./balsa/balsa bench (commit .*)$")
                         .getFirst() + " --compare tuned.conf --forks 2 --warmup 1 --seconds 1 --rate 200";
 
         String output = Program.plainJava(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README shows is what stands here, and it runs as the README says. */
+/** What the README and the manual's first page show is what stands here, and it runs as they say. */
 class ReadmeTest {
     private static final Path ROOT = Path.of(System.getProperty("repository.root"));
     private static final Path SOURCES = ROOT.resolve("examples/services/src/main/java/io/balsa/examples/counter");
@@ -28,11 +28,13 @@ class ReadmeTest {
     @TempDir
     private Path folder;
 
-    private String readme = "";
+    private List<Integer> ports = List.of();
+
+    private String pages = "";
 
     @BeforeEach
     void read() throws IOException {
-        readme = Files.readString(ROOT.resolve("README.md"));
+        pages = Files.readString(ROOT.resolve("README.md")) + Files.readString(ROOT.resolve("docs/getting-started.md"));
     }
 
     @Test
@@ -67,11 +69,25 @@ class ReadmeTest {
 
     @Test
     void threeNodesAndAClientRunAsTheReadmeSays() throws Exception {
-        List<Integer> ports = FreePorts.udp(3);
-        String config = blocks("hocon").getFirst();
-        for (int id = 1; id <= ports.size(); id++) {
-            config = config.replace("127.0.0.1:910" + id, address(ports.get(id - 1)));
-        }
+        startNodes();
+
+        assertThat(runClient()).contains("added, which makes 5", "the counter is 5");
+    }
+
+    @Tag("thorough")
+    @Test
+    void theClientWorksWhileNodeOneIsStopped() throws Exception {
+        Program first = startNodes().getFirst();
+        runClient();
+        first.process().destroy();
+        first.awaitExit();
+
+        assertThat(runClient()).contains("the counter is 10");
+    }
+
+    private List<Program> startNodes() throws IOException {
+        ports = FreePorts.udp(3);
+        String config = onFreePorts(blocks("hocon").getFirst());
         List<Program> nodes = new ArrayList<>();
         for (int id = 1; id <= ports.size(); id++) {
             String own = config.replace("node.id = 1", "node.id = " + id);
@@ -85,9 +101,22 @@ class ReadmeTest {
                 .await(
                         "a leader",
                         () -> nodes.stream().anyMatch(node -> node.output().contains("is LEADER")));
-        String[] addresses = ports.stream().map(ReadmeTest::address).toArray(String[]::new);
-        Program client = start(Program.JVM_ARGS, CounterClient.class, addresses);
-        assertThat(client.assertExit(0)).contains("added, which makes 5", "the counter is 5");
+        return nodes;
+    }
+
+    /** With the arguments that the page gives it. */
+    private String runClient() {
+        String addresses = onFreePorts(pages.replaceFirst("(?s).*-Drun=\"CounterClient (.*?)\".*", "$1"));
+        return start(Program.JVM_ARGS, CounterClient.class, addresses.split(" "))
+                .assertExit(0);
+    }
+
+    private String onFreePorts(String text) {
+        String result = text;
+        for (int id = 1; id <= ports.size(); id++) {
+            result = result.replace("127.0.0.1:910" + id, address(ports.get(id - 1)));
+        }
+        return result;
     }
 
     @Tag("thorough")
@@ -135,7 +164,7 @@ class ReadmeTest {
 
     private List<String> blocks(String language) {
         return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-                .matcher(readme)
+                .matcher(pages)
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -8,9 +8,10 @@ import io.balsa.internal.platform.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 
-/** The project that the README leaves its reader with, beside a checkout. */
+/** The project that the first page of the manual leaves its reader with, beside a checkout. */
 record StarterProject(Path directory) {
     static final Path TARBALL = ROOT.resolve("tools/distribution/target/balsa-" + Release.name() + ".tar.gz");
 
@@ -39,9 +40,11 @@ record StarterProject(Path directory) {
                 .env("LIBRARIES", libraries)
                 .env("VERSION", Release.name())
                 .run(0);
-        for (ManualPage.Block block : ManualPage.read("../README").blocks()) {
-            if (block.language().equals("java")) {
-                save(block.text());
+        for (String page : List.of("../README", "getting-started")) {
+            for (ManualPage.Block block : ManualPage.read(page).blocks()) {
+                if (block.language().equals("java")) {
+                    save(block.text());
+                }
             }
         }
     }
