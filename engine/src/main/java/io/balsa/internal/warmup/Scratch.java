@@ -9,9 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.Comparator;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +20,16 @@ import java.util.stream.Stream;
 final class Scratch implements AutoCloseable {
     private static final String PREFIX = "balsa-warm-up-";
     private static final String LOCK = "owner.lock";
-    /** The names of this process's directories. Their locks must not be probed: closing any channel to a file releases its POSIX locks. */
-    private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
+    /**
+     * Begins the names of this process's directories, in every class loader. Their locks must not be probed: closing any channel to a file releases
+     * its POSIX locks.
+     */
+    private static final String OWN = PREFIX + ProcessHandle.current().pid() + "-"
+            + ProcessHandle.current()
+                    .info()
+                    .startInstant()
+                    .map(Instant::toEpochMilli)
+                    .orElse(0L) + "-";
 
     private final Path path;
     private final FileChannel lock;
@@ -30,11 +37,10 @@ final class Scratch implements AutoCloseable {
     private Scratch(Path path) throws IOException {
         this.path = path;
         lock = FileChannel.open(path.resolve(LOCK + ".new"), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        OWN.add(path.getFileName());
     }
 
     static Scratch create(Path parent) throws IOException {
-        Scratch scratch = new Scratch(Files.createTempDirectory(parent.toAbsolutePath(), PREFIX));
+        Scratch scratch = new Scratch(Files.createTempDirectory(parent.toAbsolutePath(), OWN));
         try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "*")) {
             // Under its final name, the file is never unlocked while this process lives.
             scratch.lock.lock();
@@ -50,7 +56,7 @@ final class Scratch implements AutoCloseable {
 
     private void deleteIfAbandoned(Path other) {
         try {
-            if (OWN.contains(other.getFileName())
+            if (String.valueOf(other.getFileName()).startsWith(OWN)
                     || !Files.getOwner(other, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(path))) {
                 return;
             }
@@ -81,8 +87,6 @@ final class Scratch implements AutoCloseable {
     public void close() throws IOException {
         try (lock) {
             delete(path);
-        } finally {
-            OWN.remove(path.getFileName());
         }
     }
 }

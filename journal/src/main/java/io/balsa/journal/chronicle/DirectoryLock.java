@@ -5,30 +5,30 @@ import io.balsa.journal.errors.DiskShortage;
 import io.balsa.spi.JournalException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** One journal for each directory: a lock on a file keeps other processes out, a registry the rest of this one. */
+/**
+ * One journal for each directory. A lock on a file keeps other processes out. A process loses that lock when it closes any channel to the file, so
+ * the rest of this one must not even open it. A lock on the directory itself ensures that: the JVM tracks its locks across all class loaders.
+ */
 public final class DirectoryLock implements AutoCloseable {
     static final String NAME = "lock";
 
-    private static final Set<Path> HELD_HERE = ConcurrentHashMap.newKeySet();
     private static final long RETRY_NS = 10_000_000;
 
-    private final Path key;
+    private final Path directory;
+    private final FileChannel guard;
     private final @Nullable FileChannel channel;
-    private boolean closed;
 
-    private DirectoryLock(Path key, @Nullable FileChannel channel) {
-        this.key = key;
+    private DirectoryLock(Path directory, FileChannel guard, @Nullable FileChannel channel) {
+        this.directory = directory;
+        this.guard = guard;
         this.channel = channel;
     }
 
@@ -88,17 +88,7 @@ public final class DirectoryLock implements AutoCloseable {
      * @throws JournalException when a node uses it
      */
     static DirectoryLock share(Path directory) throws IOException {
-        Path real = directory.toRealPath();
-        DirectoryLock lock = null;
-        if (HELD_HERE.add(real)) {
-            try {
-                lock = Files.exists(real.resolve(NAME)) ? lockFile(real, true) : new DirectoryLock(real, null);
-            } finally {
-                if (lock == null) {
-                    HELD_HERE.remove(real);
-                }
-            }
-        }
+        DirectoryLock lock = tryLock(directory, true);
         if (lock == null) {
             throw new JournalException("the data directory " + directory
                     + " is in use; stop its node, or read the running cluster through its feed");
@@ -107,44 +97,40 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     private static @Nullable DirectoryLock attempt(Path directory) {
-        Path key = null;
         try {
             PrivateFiles.createDirectories(directory);
-            Path real = directory.toRealPath();
-            if (!HELD_HERE.add(real)) {
-                return null;
-            }
-            key = real;
-            DirectoryLock lock = lockFile(real, false);
-            if (lock != null) {
-                key = null;
-            }
-            return lock;
+            return tryLock(directory, false);
         } catch (IOException failure) {
             throw new JournalException(
                     "the journal directory " + directory + " cannot be used (" + failure + "); "
                             + DiskShortage.adviceOr(
                                     failure, directory, "check balsa.journal.directory and its permissions"),
                     failure);
-        } finally {
-            if (key != null) {
-                HELD_HERE.remove(key);
-            }
         }
     }
 
-    private static @Nullable DirectoryLock lockFile(Path directory, boolean isShared) throws IOException {
-        Path file = directory.resolve(NAME);
-        FileChannel channel = isShared
-                ? FileChannel.open(file, StandardOpenOption.READ)
-                : PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock lock = null;
+    private static @Nullable DirectoryLock tryLock(Path directory, boolean isShared) throws IOException {
+        FileChannel guard = FileChannel.open(directory, StandardOpenOption.READ);
+        FileChannel channel = null;
+        DirectoryLock lock = null;
         try {
-            lock = channel.tryLock(0, Long.MAX_VALUE, isShared);
-            return lock == null ? null : new DirectoryLock(directory, channel);
+            // Shared, so it fails only within this JVM.
+            guard.tryLock(0, Long.MAX_VALUE, true);
+            Path file = directory.resolve(NAME);
+            if (!isShared) {
+                channel = PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            } else if (Files.exists(file)) {
+                channel = FileChannel.open(file, StandardOpenOption.READ);
+            }
+            if (channel == null || channel.tryLock(0, Long.MAX_VALUE, isShared) != null) {
+                lock = new DirectoryLock(directory, guard, channel);
+            }
+            return lock;
+        } catch (OverlappingFileLockException heldInThisJvm) {
+            return null;
         } finally {
             if (lock == null) {
-                channel.close();
+                new DirectoryLock(directory, guard, channel).close();
             }
         }
     }
@@ -152,19 +138,13 @@ public final class DirectoryLock implements AutoCloseable {
     /** Releases the directory. Idempotent. */
     @Override
     public void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        try {
+        try (guard) {
             if (channel != null) {
                 channel.close();
             }
         } catch (IOException failure) {
             throw new JournalException(
-                    "the lock of " + key + " could not be released: " + failure.getMessage(), failure);
-        } finally {
-            HELD_HERE.remove(key);
+                    "the lock of " + directory + " could not be released: " + failure.getMessage(), failure);
         }
     }
 }
