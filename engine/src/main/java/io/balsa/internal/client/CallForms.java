@@ -8,6 +8,7 @@ import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.client.feed.FeedCalls;
 import io.balsa.internal.eventloop.Wakeup;
+import io.balsa.internal.platform.CallerThreads;
 import io.balsa.spi.Backoff;
 import io.balsa.spi.CommandBatch;
 import java.nio.ByteOrder;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class CallForms implements CallKinds, FeedCalls.Caller {
     private static final long FIRST_PAUSE_NS = 20_000;
     private static final long LONGEST_PAUSE_NS = 1_000_000;
+
+    /** If the first caller in line has not tried for so long, it lacks a carrier, and the others do not wait for it. */
+    private static final long STARVED_NS = 1_000_000_000;
 
     /** The loop ends a call soon after its deadline, unless something holds the loop up. */
     private static final long GRACE_NS = 1_000_000_000;
@@ -166,7 +170,7 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
         };
     }
 
-    /** Shows callers a future that the loop completes. What they chain to it runs on a virtual thread. */
+    /** Shows callers a future that the loop completes. What they chain to it runs on one of the {@link CallerThreads}. */
     public <T> CompletableFuture<T> offLoop(CompletableFuture<T> onLoop, long timeoutNs) {
         CompletableFuture<T> shown = new OutcomeFuture<>(queue.wakeup());
         var unused = onLoop.orTimeout(timeoutNs, TimeUnit.NANOSECONDS)
@@ -178,7 +182,7 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
                                 shown.completeExceptionally(failure);
                             }
                         },
-                        Thread::startVirtualThread);
+                        CallerThreads::start);
         return shown;
     }
 
@@ -378,7 +382,11 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
     }
 
     boolean hasCallersWaitingForRoom() {
-        return retryLock.isLocked();
+        return retryLock.isLocked() && isLineMoving();
+    }
+
+    private boolean isLineMoving() {
+        return clock.nanoTime() - queue.retriedAtNs < STARVED_NS;
     }
 
     /** @return null if the call is to be queued again */
@@ -393,11 +401,14 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
 
     private @Nullable Reason addInTurn(
             int kind, DirectBuffer payload, int offset, int length, long deadlineNs, Waiter waiter) {
-        if (!lockUntil(deadlineNs)) {
-            return queue.isClosed() ? Reason.CLOSED : Reason.BUSY;
+        if (!awaitTurn(deadlineNs)) {
+            return isOver(deadlineNs)
+                    ? queue.isClosed() ? Reason.CLOSED : Reason.BUSY
+                    : add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
         }
         try {
             for (int pauses = 0; ; pauses++) {
+                queue.retriedAtNs = clock.nanoTime();
                 Reason refusal = add(kind, payload, offset, length, deadlineNs - clock.nanoTime(), waiter, 0);
                 if (refusal != Reason.BUSY || isOver(deadlineNs) || wouldBeLate(kind, deadlineNs)) {
                     return refusal;
@@ -409,9 +420,15 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
         }
     }
 
-    private boolean lockUntil(long deadlineNs) {
+    /** @return false without the lock: the wait is over, or the line has stopped moving */
+    private boolean awaitTurn(long deadlineNs) {
         try {
-            return retryLock.tryLock(deadlineNs - clock.nanoTime(), TimeUnit.NANOSECONDS);
+            while (!retryLock.tryLock(Math.min(STARVED_NS, deadlineNs - clock.nanoTime()), TimeUnit.NANOSECONDS)) {
+                if (isOver(deadlineNs) || !isLineMoving()) {
+                    return false;
+                }
+            }
+            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -440,7 +457,7 @@ public final class CallForms implements CallKinds, FeedCalls.Caller {
         }
         // The JDK ends its timeouts on one thread for all, which what is chained to them must not hold up.
         CompletableFuture<Outcome> answer = new OutcomeFuture<>(queue.wakeup());
-        asked.thenAcceptAsync(answer::complete, Thread::startVirtualThread);
+        asked.thenAcceptAsync(answer::complete, CallerThreads::start);
         return answer;
     }
 

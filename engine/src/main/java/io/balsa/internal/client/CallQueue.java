@@ -7,6 +7,7 @@ import io.balsa.api.Reason;
 import io.balsa.config.LimitsConfig;
 import io.balsa.internal.eventloop.Wakeup;
 import io.balsa.spi.ReplicationThreads;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
@@ -26,6 +27,7 @@ final class CallQueue {
 
     private static final int LOCK_TRIES = 64;
     private static final long LOCK_PAUSE_NS = 10_000;
+    private static final long LOCK_QUEUE_NS = 100_000_000;
 
     private final StampedLock lock = new StampedLock();
     private final NanoClock clock;
@@ -57,6 +59,9 @@ final class CallQueue {
     private volatile @Nullable AtomicLongArray leastTimeoutsNs;
 
     private volatile boolean isClosed;
+
+    /** When the first of the callers that wait for room last tried. */
+    volatile long retriedAtNs;
 
     CallQueue(LimitsConfig limits, NanoClock clock) {
         this.clock = clock;
@@ -106,10 +111,20 @@ final class CallQueue {
         return stamp != 0 ? stamp : awaitLock(lock);
     }
 
-    /** A loop stays out of the lock's queue; see {@link ReplicationThreads}. The holder only copies, so it never loses its carrier. */
+    /**
+     * A thread ahead in the lock's queue may lack a carrier; see {@link ReplicationThreads}. So a loop stays out of that queue, and a caller leaves
+     * it after a while. The holder only copies, so it never loses its carrier.
+     */
     private static long awaitLock(StampedLock lock) {
-        if (!ReplicationThreads.isCurrent()) {
-            return lock.writeLock();
+        try {
+            while (!ReplicationThreads.isCurrent()) {
+                long stamp = lock.tryWriteLock(LOCK_QUEUE_NS, TimeUnit.NANOSECONDS);
+                if (stamp != 0) {
+                    return stamp;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
         for (int tries = 1; ; tries++) {
             long stamp = lock.tryWriteLock();

@@ -1,7 +1,9 @@
 package io.balsa.internal.client;
 
+import io.balsa.internal.platform.CallerThreads;
 import io.balsa.internal.platform.FailureLog;
 import io.balsa.internal.platform.Interrupts;
+import io.balsa.internal.platform.WaitingThreads;
 import io.balsa.spi.HelperThreads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * wait for later calls would deadlock at any fixed limit. It therefore holds only while stages return. A thread beyond it counts as a pending call,
  * which bounds the memory of stages that never do.
  *
+ * <p>All of them are virtual. While the application occupies every carrier, so that not even a spare thread begins, platform threads take over.
+ *
  * <p>Threads are started on demand, so an idle group has none. Nodes and clients {@linkplain #keepThread keep one}.
  */
 public final class Completer implements Completions.Consumer {
@@ -29,6 +33,8 @@ public final class Completer implements Completions.Consumer {
 
     /** The completer that the current thread works for. */
     private static final ScopedValue<Completer> CURRENT = ScopedValue.newInstance();
+
+    private static final Executor PLATFORM = WaitingThreads.named("balsa-completer", Integer.MAX_VALUE);
 
     private final Completions completions;
     private final Executor threads;
@@ -43,6 +49,12 @@ public final class Completer implements Completions.Consumer {
     /** Whether a spare thread has yet to begin. More of them do not help while it waits for a processor. */
     private final AtomicBoolean isStarting = new AtomicBoolean();
 
+    /** Whether that thread is overdue. */
+    private volatile boolean isStarved;
+
+    /** The platform threads that complete calls in its place. */
+    private final AtomicInteger rescuers = new AtomicInteger();
+
     /** How often the limit was exceeded. Guarded by {@link #isStarting}. */
     private long excesses;
 
@@ -56,11 +68,11 @@ public final class Completer implements Completions.Consumer {
 
     /**
      * @param maxSpares further threads while dependent stages block the first, for as long as some return
-     * @param mayWait whether {@code threads} are real ones, and not the simulator's
+     * @param mayWait whether it starts real threads, instead of using the simulator's {@code threads}
      */
     public Completer(Completions completions, Executor threads, int maxSpares, boolean mayWait) {
         this.completions = completions;
-        this.threads = threads;
+        this.threads = mayWait ? Thread::startVirtualThread : threads;
         this.maxSpares = maxSpares;
         this.mayWait = mayWait;
         completions.results = mayWait ? WaitingResults.OF_THIS_JVM : WaitingResults.UNLIMITED;
@@ -79,6 +91,9 @@ public final class Completer implements Completions.Consumer {
     @Override
     public void onReady() {
         if (signals.getAndIncrement() != 0) {
+            if (isStarved && isStarting.get() && rescuers.get() == 0) {
+                rescue();
+            }
             return;
         }
         if (kept != null) {
@@ -112,7 +127,24 @@ public final class Completer implements Completions.Consumer {
     public void onStuck(long stuckNs) {
         int present = spares.get();
         if ((present != maxSpares || stuckNs >= DEADLOCK_NS) && isStarting.compareAndSet(false, true)) {
+            isStarved = false;
             startSpares(present < maxSpares ? Math.min(present + 1, maxSpares - present) : present + 1);
+        } else if (mayWait && isStarting.get() && stuckNs >= CallerThreads.STARVED_NS * (rescuers.get() + 1)) {
+            // Each waits longer than the last, so that stages which compute get few, and leave processors to the loop.
+            isStarved = true;
+            rescue();
+        }
+    }
+
+    private void rescue() {
+        rescuers.incrementAndGet();
+        try {
+            PLATFORM.execute(marked(() -> {
+                completions.drain();
+                rescuers.decrementAndGet();
+            }));
+        } catch (OutOfMemoryError noThread) {
+            // The task stays queued for the next platform thread, and the virtual ones may still get a carrier.
         }
     }
 
@@ -171,6 +203,14 @@ public final class Completer implements Completions.Consumer {
         isEnded = true;
         LockSupport.unpark(kept);
         if (mayWait && !completions.isEmpty()) {
+            startWatch();
+        }
+    }
+
+    private void startWatch() {
+        try {
+            PLATFORM.execute(this::watch);
+        } catch (OutOfMemoryError noThread) {
             threads.execute(this::watch);
         }
     }
@@ -204,6 +244,6 @@ public final class Completer implements Completions.Consumer {
     }
 
     private boolean isOver() {
-        return isEnded && signals.get() == 0 && spares.get() == 0;
+        return isEnded && completions.isDrained();
     }
 }

@@ -3,8 +3,9 @@ package io.balsa.internal.client;
 import io.balsa.api.Outcome;
 import io.balsa.api.Reason;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +15,15 @@ import org.jspecify.annotations.Nullable;
 public final class Completions {
     static final long STUCK_NS = 2_000_000;
     private static final int MAX_DOUBLINGS = 6;
-    /** After so many checks without progress even the spare threads do not run, and the loop wakes blocked platform threads itself. */
+    /** After so many checks without progress even the spare threads do not run, and the loop wakes blocked threads itself. */
     private static final int STARVED_CHECKS = 2;
 
     private static final int TOLD_AT_ONCE = 64;
     /** For who waits for a result that there is no memory for. */
     private static final Outcome LOST = new Outcome.Unknown(Reason.CLOSED);
+
+    private static final AtomicIntegerFieldUpdater<Completions> DRAINING =
+            AtomicIntegerFieldUpdater.newUpdater(Completions.class, "draining");
 
     /** Who drains, as the loop knows it. Called on the loop thread; must not block. */
     public interface Consumer {
@@ -45,9 +49,12 @@ public final class Completions {
     /** Newest first; what the loop adds and whoever drains takes as a whole. */
     private final AtomicReference<@Nullable Waiter> newest = new AtomicReference<>();
 
-    private final ReentrantLock taking = new ReentrantLock();
+    private final StampedLock taking = new StampedLock();
     /** Oldest first; guarded by {@link #taking}. */
     private @Nullable Waiter oldest;
+
+    /** Threads in {@link #drain}, except while they yield. */
+    private volatile int draining;
 
     private volatile long taken;
     private volatile @Nullable OutOfMemoryError outOfMemory;
@@ -139,14 +146,20 @@ public final class Completions {
 
     /** Whether no call waits or is being taken. Any thread; never blocks, because the loop asks too. */
     public boolean isEmpty() {
-        if (newest.get() != null || !taking.tryLock()) {
+        long stamp = newest.get() != null ? 0 : taking.tryWriteLock();
+        if (stamp == 0) {
             return false;
         }
         try {
             return oldest == null;
         } finally {
-            taking.unlock();
+            taking.unlockWrite(stamp);
         }
+    }
+
+    /** Whether every call is completed, with its dependent stages. A thread that only waits for a carrier does not count. */
+    boolean isDrained() {
+        return isEmpty() && draining == 0;
     }
 
     /**
@@ -159,21 +172,35 @@ public final class Completions {
     public int drain() {
         int told = 0;
         boolean isInterrupted = false;
-        for (Waiter call = take(); call != null; call = take()) {
-            queue.releaseCalls(1);
-            results.remove(call.resultLength());
-            complete(call);
-            isInterrupted |= Thread.interrupted();
-            told++;
-            if (told % TOLD_AT_ONCE == 0) {
-                // Whoever was told runs now, and not behind thousands of others.
-                Thread.yield();
+        DRAINING.incrementAndGet(this);
+        try {
+            for (Waiter call = take(); call != null; call = take()) {
+                queue.releaseCalls(1);
+                results.remove(call.resultLength());
+                complete(call);
+                isInterrupted |= Thread.interrupted();
+                told++;
+                if (told % TOLD_AT_ONCE == 0) {
+                    letOthersRun();
+                }
             }
+        } finally {
+            DRAINING.decrementAndGet(this);
         }
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
         return told;
+    }
+
+    /** Whoever was told runs now, and not behind thousands of others. */
+    private void letOthersRun() {
+        DRAINING.decrementAndGet(this);
+        try {
+            Thread.yield();
+        } finally {
+            DRAINING.incrementAndGet(this);
+        }
     }
 
     /** Runs the dependent stages of a future on this thread. */
@@ -202,7 +229,7 @@ public final class Completions {
 
     /** One at a time: what is chained to a future may wait for a call behind it, which somebody else can tell then. */
     private @Nullable Waiter take() {
-        taking.lock();
+        long stamp = CallQueue.acquire(taking);
         try {
             if (oldest == null) {
                 oldest = reversed(newest.getAndSet(null));
@@ -215,7 +242,7 @@ public final class Completions {
             }
             return call;
         } finally {
-            taking.unlock();
+            taking.unlockWrite(stamp);
         }
     }
 

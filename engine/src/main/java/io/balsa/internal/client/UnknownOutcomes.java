@@ -4,6 +4,7 @@ import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
 import io.balsa.api.OutcomeTable;
 import io.balsa.api.Reason;
+import io.balsa.internal.platform.CallerThreads;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +53,7 @@ public final class UnknownOutcomes {
 
         /** What became of it. Loop thread: whoever waits for the answer goes on elsewhere. */
         public void settle(Outcome outcome) {
-            answer.completeAsync(() -> outcome, Thread::startVirtualThread);
+            answer.completeAsync(() -> outcome, CallerThreads::start);
         }
 
         /** Gets the same answer as another one. */

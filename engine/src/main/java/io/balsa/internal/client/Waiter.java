@@ -18,7 +18,7 @@ final class Waiter {
     private static final int DONE = 1;
     private static final int ABANDONED = 2;
 
-    /** How often a platform thread looks for its outcome itself, in case the completing thread has no carrier. */
+    /** How often a platform thread looks for its outcome itself, in case the completing threads are held up. {@link Watchdog} looks for virtual ones. */
     private static final long POLL_NS = 20_000_000;
 
     /** Next in the list of {@link Completions}. */
@@ -32,7 +32,7 @@ final class Waiter {
     private final @Nullable Thread thread;
     private final AtomicInteger state = new AtomicInteger(WAITING);
 
-    /** Publishes the outcome to a platform thread that blocks. */
+    /** Publishes the outcome to a thread that blocks. */
     private volatile boolean isResolved;
 
     private byte @Nullable [] result;
@@ -96,13 +96,17 @@ final class Waiter {
         return future == null && state.get() == WAITING;
     }
 
-    /** The outcome is recorded. @return whether a platform thread blocks for it, which can run while the JDK's scheduler is busy */
+    /** The outcome is recorded. @return whether a thread blocks for it, which needs no completing thread */
     boolean resolve() {
-        if (thread == null || thread.isVirtual()) {
+        if (thread == null) {
             return false;
         }
         isResolved = true;
         return true;
+    }
+
+    boolean isResolved() {
+        return isResolved;
     }
 
     /** Wakes the thread that blocks. @return false if it has given up, or taken its outcome itself */

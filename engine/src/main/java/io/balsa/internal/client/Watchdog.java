@@ -1,5 +1,6 @@
 package io.balsa.internal.client;
 
+import io.balsa.spi.HelperThreads;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -7,9 +8,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Wakes blocked callers whose event loop is stuck, and so cannot end their calls at the deadline. A timed park of a virtual thread schedules
- * and cancels a JDK timer, which costs more than replicating a command. So callers park without a timeout, and one virtual thread checks the
- * deadlines of the whole process. It ends when no caller is blocked. Thread safe.
+ * Wakes blocked callers whose event loop is stuck, and so cannot end their calls at the deadline, or whose outcome is held up. A timed park of a virtual thread schedules
+ * and cancels a JDK timer, which costs more than replicating a command. So callers park without a timeout, and one thread checks the
+ * deadlines of the whole process. That is a platform thread, because a caller may keep the last carrier. It ends when no caller is blocked. Thread safe.
  */
 final class Watchdog {
     private static final long INTERVAL_NS = 250_000_000;
@@ -17,24 +18,23 @@ final class Watchdog {
     private static final Map<Thread, Deadline> PARKED = new ConcurrentHashMap<>();
     private static final AtomicBoolean IS_RUNNING = new AtomicBoolean();
 
-    private record Deadline(NanoClock clock, long atNs) {
+    private record Deadline(Waiter waiter, NanoClock clock, long atNs) {
         boolean hasPassed() {
-            return clock.nanoTime() - atNs >= 0;
+            return waiter.isResolved() || clock.nanoTime() - atNs >= 0;
         }
     }
 
     private Watchdog() {}
 
     /** Parks the current thread until it is unparked or interrupted, or shortly after the deadline. May return spuriously. */
-    static void park(Object blocker, NanoClock clock, long deadlineNs) {
+    static void park(Waiter blocker, NanoClock clock, long deadlineNs) {
         Thread caller = Thread.currentThread();
         if (!caller.isVirtual()) {
-            // The kernel times this wait, even if no carrier is free to run the watchdog.
             LockSupport.parkNanos(blocker, deadlineNs - clock.nanoTime());
             return;
         }
         try {
-            PARKED.put(caller, new Deadline(clock, deadlineNs));
+            PARKED.put(caller, new Deadline(blocker, clock, deadlineNs));
             if (!IS_RUNNING.get() && IS_RUNNING.compareAndSet(false, true)) {
                 start();
             }
@@ -46,13 +46,10 @@ final class Watchdog {
 
     private static void start() {
         try {
-            Thread.ofVirtual()
-                    .name("balsa-watchdog")
-                    .inheritInheritableThreadLocals(false)
-                    .start(Watchdog::run);
-        } catch (OutOfMemoryError e) {
+            HelperThreads.create("balsa-watchdog", Watchdog::run).start();
+        } catch (OutOfMemoryError noThread) {
+            // The loop still ends the call, unless it is stuck. The next caller tries again.
             IS_RUNNING.set(false);
-            throw e;
         }
     }
 

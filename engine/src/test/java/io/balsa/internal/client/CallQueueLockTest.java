@@ -36,19 +36,29 @@ class CallQueueLockTest {
         assertLoopOvertakes(calls.queue(), submit, submit);
     }
 
+    @Test
+    void aCallerDoesNotWaitBehindOneThatHasNoCarrier() throws Exception {
+        CallQueue queue = new CallQueue(LimitsConfig.builder().build(), System::nanoTime);
+        Runnable call = () -> queue.unlock(queue.lock());
+        assertOvertakes(queue, call, Thread.ofPlatform().unstarted(call));
+    }
+
     private static void assertLoopOvertakes(CallQueue queue, Runnable ofCaller, Runnable ofLoop) throws Exception {
+        assertOvertakes(queue, ofCaller, ReplicationThreads.named("loop").newThread(ofLoop));
+    }
+
+    private static void assertOvertakes(CallQueue queue, Runnable ofCaller, Thread later) throws Exception {
         long held = queue.lock();
         Thread caller = Thread.startVirtualThread(ofCaller);
-        Awaitility.await().until(() -> caller.getState() == Thread.State.WAITING);
+        Awaitility.await().until(() -> LockSupport.getBlocker(caller) != null);
 
         try (BusyScheduler _ = new BusyScheduler()) {
-            Thread loop = ReplicationThreads.named("loop").newThread(ofLoop);
-            loop.start();
+            later.start();
             Awaitility.await()
-                    .until(() -> LockSupport.getBlocker(loop) != null || loop.getState() == Thread.State.BLOCKED);
+                    .until(() -> LockSupport.getBlocker(later) != null || later.getState() == Thread.State.BLOCKED);
             queue.unlock(held);
 
-            assertThat(loop.join(Duration.ofSeconds(30))).isTrue();
+            assertThat(later.join(Duration.ofSeconds(30))).isTrue();
         }
         caller.join();
     }

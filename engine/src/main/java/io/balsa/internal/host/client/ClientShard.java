@@ -19,6 +19,7 @@ import io.balsa.internal.host.RunQueue;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.platform.BufferPool;
+import io.balsa.internal.platform.CallerThreads;
 import io.balsa.internal.platform.Interrupts;
 import io.balsa.internal.platform.ShutdownLog;
 import io.balsa.internal.wire.Envelope;
@@ -105,7 +106,7 @@ public final class ClientShard implements Loop {
             boolean hasThreads) {
         this.clock = clock;
         this.hasThreads = hasThreads;
-        completers = hasThreads ? Thread::startVirtualThread : this::post;
+        completers = hasThreads ? CallerThreads::start : this::post;
         this.settings = settings;
         workedAtNs = clock.nanoTime();
         tidiedAtNs = workedAtNs;

@@ -8,6 +8,7 @@ import io.balsa.internal.eventloop.Clocks;
 import io.balsa.internal.host.catalogue.Catalogue;
 import io.balsa.internal.host.catalogue.GroupSpec;
 import io.balsa.internal.host.journal.SharedJournal;
+import io.balsa.internal.platform.CallerThreads;
 import io.balsa.internal.platform.WaitingThreads;
 import io.balsa.internal.runtime.FrameFit;
 import io.balsa.internal.runtime.ListenerThread;
@@ -65,7 +66,7 @@ public final class HostThreads {
                 groupId -> groupId == Catalogue.GROUP_ID ? listener : SILENT,
                 clocks,
                 WaitingThreads.named("balsa-background-" + id, host.backgroundThreads()),
-                Thread::startVirtualThread,
+                CallerThreads::start,
                 true));
         shard.groupListeners = application.groupListeners();
         shard.latencies.observe(config, journal, clocks.monotonic(), true);
