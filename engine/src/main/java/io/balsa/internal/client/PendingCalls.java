@@ -57,6 +57,10 @@ public final class PendingCalls {
     private boolean hasGuards;
     private int callLimit = Integer.MAX_VALUE;
     private long nextSerial;
+
+    /** The highest index of a result that this process has got. */
+    private long reportedIndex;
+
     private long heldBytes;
     private long turnNs;
 
@@ -177,6 +181,7 @@ public final class PendingCalls {
         for (Request request = nextTaken(); request != null; request = nextTaken()) {
             calls += request.count();
             request.onIndexKnown(delivery.knownIndex());
+            request.reportedIndex = reportedIndex;
             CallStream stream = request.stream();
             // A call may be younger than the time of this turn, and one without any time has expired all the same.
             if (nowNs - request.deadlineNs() >= 0 || request.deadlineNs() == request.calledAtNs()) {
@@ -425,6 +430,9 @@ public final class PendingCalls {
         int count = block.count();
         onSignOfLife(request, 0);
         request.onApplied(block.index() + count);
+        if (SessionCalls.revealsState(request)) {
+            reportedIndex = Math.max(reportedIndex, block.index() + count - 1);
+        }
         releaseCalls(request, count, true);
         CallStream stream = request.stream();
         if (stream != null) {
@@ -449,6 +457,14 @@ public final class PendingCalls {
             endAtRejection(request);
         } else if (request.unanswered() == 0) {
             remove(request);
+        }
+    }
+
+    /** A client's cluster goes on with another history, whose log may be shorter. */
+    public void onRecovery() {
+        reportedIndex = 0;
+        for (Request request = first; request != null; request = request.next) {
+            request.reportedIndex = 0;
         }
     }
 

@@ -114,6 +114,9 @@ public final class Request extends CallBuffer {
     /** Of commands: another leader has replaced the entries of a sending. A member that lags may still hold them. */
     public boolean wasSuperseded;
 
+    /** The highest index of a result that this process had got when the loop took it. */
+    long reportedIndex;
+
     /** Of a read: a node has fallen silent while it had it. */
     public boolean isSuspect;
 
@@ -410,6 +413,11 @@ public final class Request extends CallBuffer {
     /** Of a read: the index that the state must reflect; 0 for any. */
     public long leastIndex() {
         return kind == CallKinds.READ ? argument(0) : 0;
+    }
+
+    /** Rule 13: a stale read reflects its {@link #leastIndex}, and every result that its process has got. 0 for any other call. */
+    public long leastStaleIndex() {
+        return kind == CallKinds.READ ? Math.max(leastIndex(), reportedIndex) : 0;
     }
 
     /** Of a read: how old the state may be; 0 for no bound. */

@@ -101,7 +101,7 @@ public final class CallIntake implements LoopPart {
     }
 
     private void read(Request request) {
-        if (queries.isNewEnough(request.leastIndex(), request.ageNs())) {
+        if (queries.isNewEnough(request.leastStaleIndex(), request.ageNs())) {
             reads.onReadLocally(request);
             queries.answerNow(requester.local(request.token()), request.buffer(), request.offset(), request.length());
         } else {

@@ -318,6 +318,7 @@ final class CommandLane extends Lane {
      * settle a command that has lost its number since, so both are given up.
      */
     void onRecovery() {
+        calls.onRecovery();
         boolean isAnyGivenUp = false;
         for (Request request = first; request != null; ) {
             Request next = request.nextInLane;

@@ -59,7 +59,7 @@ final class RequestFrame {
         boolean isFresh = (request.kind() & freshKinds) != 0;
         group().next()
                 .correlationId(request.token())
-                .session(isFresh ? request.leastIndex() : session)
+                .session(isFresh ? request.leastStaleIndex() : session)
                 .sequence(isFresh ? request.ageNs() : sequence)
                 .timeoutMs(Math.clamp(Math.ceilDiv(request.deadlineNs() - nowNs, NS_PER_MS), 1, Integer.MAX_VALUE))
                 .kind(isFresh ? RequestKind.READ : request.wireKind())

@@ -1,15 +1,18 @@
 package io.balsa.simulator.check;
 
 import io.balsa.api.Freshness;
+import io.balsa.internal.client.SessionCalls;
 import io.balsa.simulator.Operation;
 import java.util.BitSet;
+import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * 21: a linearizable read reflects every answer given before it began, and a stale read stays within its bounds. The index of a read is that of a
- * state which was queried while the read was open.
+ * 21: a linearizable read reflects every answer given before it began, and a stale read stays within its bounds and reflects every answer that its own
+ * process was given. The index of a read is that of a state which was queried while the read was open.
  */
 final class FreshReads extends HistoryChecker {
     FreshReads(ClusterView cluster, HistoryRecord history) {
@@ -21,6 +24,11 @@ final class FreshReads extends HistoryChecker {
 
     /** By time: the highest index that was known from then on. */
     private final TreeMap<Long, Long> answeredAt = new TreeMap<>();
+
+    /** By process, and then by the last operation that had begun: the highest index that the process knew from then on. */
+    private final Map<SessionCalls, TreeMap<Long, Long>> answeredIn = new IdentityHashMap<>();
+
+    private long lastInvoked;
 
     /** The indexes that reached a state machine. The last of them names a state. */
     private final BitSet commands = new BitSet();
@@ -44,6 +52,7 @@ final class FreshReads extends HistoryChecker {
 
     @Override
     void onInvoked(Operation operation) {
+        lastInvoked = operation.id();
         if (operation.kind() == Operation.Kind.QUERY) {
             floors.put(operation.id(), floorOf(operation));
         }
@@ -84,6 +93,21 @@ final class FreshReads extends HistoryChecker {
                 answered = index;
                 answeredAt.put(operation.endedNs(), index);
             }
+            if (operation.source() instanceof Operation.Source source) {
+                onAnsweredIn(source.calls().session(), operation, index);
+            }
+        }
+    }
+
+    private void onAnsweredIn(SessionCalls process, Operation operation, long index) {
+        TreeMap<Long, Long> known = answeredIn.computeIfAbsent(process, _ -> new TreeMap<>(Map.of(0L, 0L)));
+        long floor = Objects.requireNonNull(known.lowerEntry(operation.id())).getValue();
+        if (operation.kind() == Operation.Kind.QUERY && index < floor) {
+            throw cluster.violation(
+                    name(), operation + " reflects index " + index + ", after its own process had reported " + floor);
+        }
+        if (index > known.lastEntry().getValue()) {
+            known.put(lastInvoked, index);
         }
     }
 }
