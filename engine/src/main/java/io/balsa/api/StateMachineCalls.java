@@ -8,8 +8,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Commands, which change a cluster's state machine, and queries, which read it. One part of {@link ReplicatedStateMachine}.
  *
- * <p>Every call ends with exactly one {@link Outcome}. Calls come in three forms with the same semantics: a future, which is completed on a
- * virtual thread, so that dependent stages may block; a blocking call, best made on a virtual thread; and a callback on the event loop of
+ * <p>Every call ends with exactly one {@link Outcome}. Calls come in three forms with the same semantics: a future, which is completed off the
+ * event loop, so that dependent stages may block; a blocking call, best made on a virtual thread; and a callback on the event loop of
  * the node or client, which allocates nothing. All methods are thread safe. They copy the bytes of a call before they return, so an array
  * or buffer can be reused at once.
  *
@@ -146,6 +146,17 @@ public interface StateMachineCalls {
 
     /** As {@link #submit(CommandId, byte[], Duration)}, with a handler. */
     boolean submit(CommandId id, byte[] command, Duration timeout, long correlationId, OutcomeHandler handler);
+
+    /**
+     * Whether that {@linkplain StateMachine#highestVersion version} of the state machine, or a later one, is in force. If so, later commands are
+     * applied by its rules, and may have the types of the release that brought it. The answer can be late, but is never early.
+     *
+     * <p>A node answers from memory. A client remembers a version that is in force. About a higher one it asks the leader, unless it has had an
+     * answer in the last 100 ms. It then blocks as {@link #queryAndWait(byte[], Duration)} does, and returns false after the default timeout.
+     */
+    default boolean isInForce(int version) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement isInForce");
+    }
 
     /**
      * A view whose commands have no session, and so no deduplication or order. They cost a little less and are never retried: if the leader is lost

@@ -94,6 +94,11 @@ public sealed class TypedClient<C, Q, R> permits TypedStream {
         return new TypedStream<>(protocol, cluster.newStream());
     }
 
+    /** Whether a version of the service is in force, so that its new commands may be sent; see {@link StateMachineCalls#isInForce}. */
+    public boolean isInForce(int version) {
+        return cluster.isInForce(version);
+    }
+
     /** Replicates a command and applies it. */
     public CompletableFuture<TypedOutcome<R>> submit(C command) {
         return send(command, null);

@@ -104,6 +104,11 @@ public class CallMethods implements ReplicatedStateMachine {
     }
 
     @Override
+    public boolean isInForce(int version) {
+        return cluster.isInForce(version);
+    }
+
+    @Override
     public ReplicatedStateMachine withoutSession() {
         return kind == PLAIN ? this : new CallMethods(forms, PLAIN);
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.IntSupplier;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,9 @@ final class CallQueue {
 
     /** When the first of the callers that wait for room last tried. */
     volatile long retriedAtNs;
+
+    /** The replica of this process, or the last answer of the leader; null in a client that has not asked. */
+    volatile @Nullable IntSupplier versionInForce;
 
     CallQueue(LimitsConfig limits, NanoClock clock) {
         this.clock = clock;

@@ -14,16 +14,49 @@ import io.balsa.config.Address;
 import io.balsa.internal.membership.MembershipCodec;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Calls about the cluster itself, of a node and of a client alike. Rare, so they allocate. Any thread. */
 public final class ClusterCalls {
+    /** The target of a request for the members that asks for the version instead. */
+    public static final int FOR_VERSION = 1;
+
+    /** For so long a client relies on an answer that a version is not in force. */
+    private static final long RECHECK_NS = 100_000_000;
+
     private final CallForms calls;
+
+    /** What the leader has told a client. */
+    private record Answer(int getAsInt, long atNs) implements IntSupplier {}
 
     public ClusterCalls(CallForms calls) {
         this.calls = calls;
+    }
+
+    /** As {@link io.balsa.api.StateMachineCalls#isInForce}. */
+    boolean isInForce(int version) {
+        CallQueue queue = calls.queue;
+        IntSupplier source = queue.versionInForce;
+        int known = source == null ? 0 : source.getAsInt();
+        if (known < version
+                && (source == null || (source instanceof Answer last && queue.nowNs() - last.atNs >= RECHECK_NS))) {
+            known = Math.max(known, askForVersion());
+            queue.versionInForce = new Answer(known, queue.nowNs());
+        }
+        return known >= version;
+    }
+
+    /** 0 without an answer, and from a leader of 0.10.0, which answers with the members. */
+    private int askForVersion() {
+        DirectBuffer request = encode(MembershipChange.from(0), ClusterRequestKind.MEMBERS, FOR_VERSION);
+        Outcome outcome =
+                calls.callAndWait(CallForms.CLUSTER, request, 0, request.capacity(), calls.defaultTimeoutNs());
+        return outcome instanceof Outcome.Applied applied && applied.resultLength() == Integer.BYTES
+                ? new UnsafeBuffer(applied.result()).getInt(0, ClusterReplyDecoder.BYTE_ORDER)
+                : 0;
     }
 
     /** Asks the leader for the members. */
@@ -64,6 +97,12 @@ public final class ClusterCalls {
 
     private CompletableFuture<ClusterOutcome> call(
             MembershipChange change, ClusterRequestKind kind, int target, Duration timeout) {
+        DirectBuffer request = encode(change, kind, target);
+        return calls.call(CallForms.CLUSTER, request, 0, request.capacity(), timeout.toNanos())
+                .thenApply(ClusterCalls::outcomeOf);
+    }
+
+    private static DirectBuffer encode(MembershipChange change, ClusterRequestKind kind, int target) {
         ExpandableArrayBuffer payload = new ExpandableArrayBuffer();
         ClusterRequestEncoder request = new ClusterRequestEncoder()
                 .wrap(payload, 0)
@@ -81,8 +120,7 @@ public final class ClusterCalls {
         change.learners().forEach(learner -> put(group, learner, MemberChange.LEARN));
         change.promoted().forEach(id -> put(group, id, MemberChange.PROMOTE));
         change.demoted().forEach(id -> put(group, id, MemberChange.DEMOTE));
-        return calls.call(CallForms.CLUSTER, payload, 0, request.limit(), timeout.toNanos())
-                .thenApply(ClusterCalls::outcomeOf);
+        return new UnsafeBuffer(payload, 0, request.limit());
     }
 
     /** Whether the payload of such a call only asks for the members, so that it can be sent any number of times. */

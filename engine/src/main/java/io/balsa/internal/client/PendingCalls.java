@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.NanoClock;
@@ -139,6 +140,11 @@ public final class PendingCalls {
         if (listener != null) {
             messages.deliverTo(ordered);
         }
+    }
+
+    /** This process has a replica, which knows the version in force. Before the first call. */
+    public void knowVersionFrom(IntSupplier replica) {
+        queue.versionInForce = replica;
     }
 
     /** A turn begins, before replies are handled. */
@@ -462,6 +468,7 @@ public final class PendingCalls {
 
     /** A client's cluster goes on with another history, whose log may be shorter. */
     public void onRecovery() {
+        queue.versionInForce = null;
         reportedIndex = 0;
         for (Request request = first; request != null; request = request.next) {
             request.reportedIndex = 0;

@@ -42,6 +42,7 @@ public final class CallIntake implements LoopPart {
         this.sender = sender;
         this.reads = sender.reads();
         this.queries = queries;
+        calls.knowVersionFrom(queries.version());
     }
 
     /** Takes what callers have queued, and answers reads that an earlier turn had no time for. @return how many calls these were */

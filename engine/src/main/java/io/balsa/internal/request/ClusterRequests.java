@@ -7,6 +7,7 @@ import io.balsa.api.Reason;
 import io.balsa.codec.ClusterReplyEncoder;
 import io.balsa.codec.ClusterRequestDecoder;
 import io.balsa.codec.ClusterRequestKind;
+import io.balsa.internal.client.ClusterCalls;
 import io.balsa.internal.core.Raft;
 import io.balsa.internal.eventloop.LoopPart;
 import io.balsa.internal.membership.ChangeState;
@@ -134,6 +135,12 @@ public final class ClusterRequests implements LoopPart {
             resets.take(from, request.target() == 1);
         } else if (request.kind() == ClusterRequestKind.HOLD_UPGRADE) {
             upgrades().hold(from, request.target() == 1, this::reply);
+        } else if (request.target() == ClusterCalls.FOR_VERSION) {
+            int inForce = service.version().committed();
+            from.answer(to -> {
+                result.reset().putInt(inForce);
+                answers.applied(to, context.raft().commitIndex(), context.raft().term(), result);
+            });
         } else {
             done(from);
         }

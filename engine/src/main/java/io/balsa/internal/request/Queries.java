@@ -14,6 +14,7 @@ import io.balsa.internal.request.QueueLimit.Verdict;
 import io.balsa.internal.request.SenderQueue.Account;
 import io.balsa.internal.statemachine.GuardedStateMachine;
 import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.statemachine.VersionInForce;
 import io.balsa.internal.wire.Envelope;
 import io.balsa.node.Counter;
 import io.balsa.spi.CarrierSafeLogger;
@@ -229,6 +230,10 @@ public final class Queries implements LoopPart {
 
     void onForwarded() {
         context.counters().add(Counter.QUERIES_FORWARDED, 1);
+    }
+
+    VersionInForce version() {
+        return machine.service().version();
     }
 
     /** How many wait for their answer. */

@@ -8,6 +8,7 @@ import io.balsa.spi.EntryFrame;
 import io.balsa.spi.Journal;
 import java.io.IOException;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The state machine's version in force and the operator's hold (Rule 73). They are replicated state. A note of the journal lets a node that
  * is too old refuse to start without reading the log. Loop thread, except for restoring.
  */
-public final class VersionInForce {
+public final class VersionInForce implements IntSupplier {
     private static final String NOTE = "version-in-force";
     private static final String VERSION = "version";
     private static final String HELD = "held";
@@ -27,7 +28,7 @@ public final class VersionInForce {
 
     private int own;
     private int inForce;
-    private int committed;
+    private volatile int committed;
     private boolean isHeld;
     private @Nullable Journal journal;
     private volatile @Nullable String outdatedReason;
@@ -79,6 +80,12 @@ public final class VersionInForce {
 
     /** The highest version that is known to be committed. It is ahead of {@link #inForce} while the log is replayed. */
     public int committed() {
+        return committed;
+    }
+
+    /** As {@link #committed}, for callers on any thread. */
+    @Override
+    public int getAsInt() {
         return committed;
     }
 
