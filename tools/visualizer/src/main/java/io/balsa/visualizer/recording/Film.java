@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Plays a run and records it. A run is a text: a scenario, or a plan of the simulator. Equal texts give equal films, so a text that goes
- * on gives a film that begins with the same events.
+ * Plays a run and records it. A run is a text: a scenario, or a plan of the simulator. Equal texts give equal films, so a text with
+ * more lines gives a film that begins with the same events. A longer time in its last line does not: the end of a line may be an event.
  */
 public final class Film {
     /** More than minutes of a busy cluster; a browser still holds them. */

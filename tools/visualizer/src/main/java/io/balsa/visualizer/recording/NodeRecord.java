@@ -5,6 +5,7 @@ import io.balsa.api.PeerStatus;
 import io.balsa.api.RoleName;
 import io.balsa.internal.core.Raft;
 import io.balsa.simulator.Node;
+import io.balsa.spi.Recovered;
 import java.util.Objects;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -20,6 +21,8 @@ final class NodeRecord {
     private final LogRecord log;
     private ObjectNode fields = Json.object();
     private int lastGlance;
+    /** Since its last start. A disk is also empty before its node has written anything. */
+    private boolean isWiped;
 
     NodeRecord(Node node) {
         this.node = node;
@@ -28,6 +31,16 @@ final class NodeRecord {
 
     LogRecord log() {
         return log;
+    }
+
+    void onStart(Moment moment, Recovered recovered) {
+        isWiped = false;
+        log.recover(moment, recovered);
+    }
+
+    void onWipe(Moment moment) {
+        isWiped = true;
+        log.cutFrom(moment, 0);
     }
 
     void look(Moment moment, long nowNs) {
@@ -49,6 +62,7 @@ final class NodeRecord {
         return Objects.hash(
                 node.isUp(),
                 hasForgotten(),
+                isWiped,
                 node.isPaused(),
                 node.role(),
                 isPreVote(),
@@ -66,6 +80,7 @@ final class NodeRecord {
                 node.snapshots(),
                 Trouble.of(node).ordinal(),
                 node.storage().isOutOfSpace(),
+                node.storage().isFilled(),
                 Trouble.repairs(node));
     }
 
@@ -80,6 +95,8 @@ final class NodeRecord {
                 .put("paused", node.isPaused())
                 .put("trouble", Trouble.of(node).label)
                 .put("full", node.storage().isOutOfSpace())
+                .put("filled", node.storage().isFilled())
+                .put("wiped", isWiped)
                 .put("repairs", Trouble.repairs(node))
                 .put(
                         "role",

@@ -46,6 +46,7 @@ final class Recorder implements StepObserver, NodeObserver {
     private ActionRecord actions = new ActionRecord();
     private @Nullable Scene scene;
     private long beganNs;
+    private long recordedStep;
     private boolean isDisturbed;
 
     Recorder(ObjIntConsumer<Scene> onlooker, Reel reel) {
@@ -68,6 +69,7 @@ final class Recorder implements StepObserver, NodeObserver {
         beganNs = nowNs();
         scene = new Scene(begun);
         actions = new ActionRecord();
+        recordedStep = 0;
         nodes.clear();
         messages.begin(begun.network());
         moment.begins();
@@ -138,6 +140,7 @@ final class Recorder implements StepObserver, NodeObserver {
 
     @Override
     public void afterStep(Simulation present, Step step) {
+        recordedStep = step.number();
         for (Message message : step.sent()) {
             InFlight content = present.network().read(message);
             messages.onSent(moment, message, content);
@@ -163,6 +166,18 @@ final class Recorder implements StepObserver, NodeObserver {
         flush();
     }
 
+    /** The last event of a film that fails is the failure, with all that its step had done by then. */
+    @Override
+    public void onFailure(Simulation present, Step step) {
+        say("the run fails in this step");
+        if (step.number() == recordedStep) {
+            lookAround(present);
+            flush();
+        } else {
+            afterStep(present, step);
+        }
+    }
+
     @Override
     public boolean watchesAllHistories() {
         return true;
@@ -180,7 +195,7 @@ final class Recorder implements StepObserver, NodeObserver {
 
     @Override
     public void onStart(Node node, Recovered recovered) {
-        recordOf(node).log().recover(moment, recovered);
+        recordOf(node).onStart(moment, recovered);
     }
 
     @Override
@@ -202,7 +217,7 @@ final class Recorder implements StepObserver, NodeObserver {
 
     @Override
     public void onWipe(Node node) {
-        recordOf(node).log().cutFrom(moment, 0);
+        recordOf(node).onWipe(moment);
     }
 
     /** Ends the present event. */

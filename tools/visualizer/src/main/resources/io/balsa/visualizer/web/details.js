@@ -1,6 +1,6 @@
 /** What is known of whatever was chosen, why it is so, and what can be done to it. */
 
-import { contactOf, isGone, isVoting, newIdOf } from './logs.js';
+import { contactOf, isGone, isTakenAway, isVoting, joinOf, newIdOf } from './logs.js';
 import { titleOf } from './ring.js';
 
 const make = (name, text) => Object.assign(document.createElement(name), { textContent: text });
@@ -15,14 +15,39 @@ const toDisk = (node) => [
   ...(node.snapshots.length ? [['Corrupt snapshots', `damage-snapshots ${node.id}`]] : []),
 ];
 
+/** Frees a disk that is full, or else fills that of a running node. */
+function toSpace({ id, up, full, filled }) {
+  if (full || filled) return [['Free space', `${filled ? 'empty' : 'free-space'} ${id}`]];
+  return up ? [['Fill', `run-out-of-space ${id}`]] : [];
+}
+
+/** The ways to make a node the leader, if it can become one. */
+function toLeadership(node, state) {
+  if (!isVoting(node) || node.role === 'LEADER' || node.trouble === 'rejected') return [];
+  return [['Campaign', `campaign ${node.id}`], ['Transfer leadership', `transfer ${contactOf(state)} ${node.id}`]];
+}
+
+/** The members that the last request to add a node was to remove, and that are still there. */
+function replacedBy(id, state) {
+  const request = [...state.actions.values()].findLast(({ asks }) => asks?.split(' and ').includes(`add node ${id}`));
+  const removed = [...(request?.asks ?? '').matchAll(/remove node (\d+)/g)].map(([, node]) => +node);
+  return removed.filter((node) => !['removed', 'joining', undefined].includes(state.nodes.get(node)?.standing));
+}
+
 /** The requests that change a node's standing. */
 function toMember({ id, standing, trouble }, state) {
   const [contact, next] = [contactOf(state), newIdOf(state)];
   if (standing === 'removed') return [];
-  if (standing === 'joining') return [['Add member', `change ${contact} add=${id}`]];
+  if (standing === 'joining') {
+    const replaced = replacedBy(id, state);
+    return [
+      ['Add member', `change ${contact} add=${id}${replaced.length ? ` remove=${replaced}` : ''}`],
+      ['Take away', `wipe ${id}`],
+    ];
+  }
   return [
     ['Remove member', `change ${contact} remove=${id}`],
-    ['Replace', `join ${next}\nchange ${contact} add=${next} remove=${id}`],
+    ['Replace', `${joinOf(state)}\nchange ${contact} add=${next} remove=${id}`],
     ...(standing === 'learner' ? [['Promote', `promote ${contact} ${id}`]] : []),
     ...(trouble === 'rejected' ? [['Readmit', `readmit ${contact} ${id}`]] : []),
   ];
@@ -43,16 +68,16 @@ const toNode = (node, state) =>
         Disk: [
           ['Stall 2 s', `stall ${node.id} 2s`],
           ['Slow', `slow ${node.id} 200ms`],
-          node.full ? ['Free space', `free-space ${node.id}`] : ['Fill', `run-out-of-space ${node.id}`],
+          ...toSpace(node),
           ['Fail next write', `fail ${node.id} write`],
-          ['Wipe', `wipe ${node.id}`],
+          ...(node.standing === 'joining' ? [] : [['Wipe', `wipe ${node.id}`]]),
           ...toDisk(node),
         ],
         Operator: [
           ['Stop', `stop ${node.id}`],
           ['Snapshot', `take-snapshot ${node.id}`],
           ['Scrub', `scrub ${node.id}`],
-          ...(isVoting(node) ? [['Campaign', `campaign ${node.id}`], ['Transfer leadership', `transfer ${contactOf(state)} ${node.id}`]] : []),
+          ...toLeadership(node, state),
           ...toMember(node, state),
         ],
         Client: [
@@ -62,7 +87,7 @@ const toNode = (node, state) =>
       }
     : {
         Operator: [['Start', `start ${node.id}`], ...toMember(node, state)],
-        Disk: [['Free space', `${node.full ? 'free-space' : 'empty'} ${node.id}`], ...toDisk(node)],
+        Disk: [...toSpace(node), ...toDisk(node)],
       };
 
 const toLink = ({ from, to }, cuts) => {
@@ -99,13 +124,18 @@ function factsOf(node) {
     facts.push(['Voters before (joint)', list(outgoing)]);
     facts.push(['Voters that leave (joint)', list(outgoing.filter((id) => !voters.includes(id)))]);
   }
-  if (learners.length) facts.push(['Learners', list(learners)]);
+  // A node with an empty log lists itself as a learner, whatever its standing is.
+  const others = learners.filter((id) => id !== node.id);
+  if (others.length) facts.push(['Other learners', list(others)]);
   if (node.snapshots.length) facts.push(['Snapshots of', list(node.snapshots)]);
   for (const [id, [state, match, next]] of Object.entries(node.peers)) {
     facts.push([`Node ${id}`, `has ${match}, gets ${next} next (${state.toLowerCase()})`]);
   }
   return facts;
 }
+
+/** Whether a click is to do a command. The second half of a double click would repeat it, or hit the button that undoes it. */
+export const isMeant = (click, command) => click.detail < 2 || /^(write|read) /.test(command);
 
 export class Details {
   #parts;
@@ -121,9 +151,9 @@ export class Details {
     this.#choose = choose;
   }
 
-  /** Returns what to ask the server why it is so; empty for nothing. */
+  /** Returns `question`, what to ask the server why it is so (empty for nothing), and `gist`, the facts whose change outdates the answer. */
   show(state, chosen, run) {
-    const { title, actions: all, facts, question } = this.#describe(state, chosen);
+    const { title, actions: all, facts, question, gist = [] } = this.#describe(state, chosen);
     const isPossible = ([, command]) => typeof command !== 'string' || run.can(command);
     const actions = Object.entries(all)
       .map(([name, group]) => [name, group.filter(isPossible)])
@@ -136,7 +166,7 @@ export class Details {
       this.#parts.facts.replaceChildren(...facts.flatMap(([name, value]) => [make('dt', name), make('dd', value)]));
       this.#offer(actions);
     }
-    return question;
+    return { question, gist };
   }
 
   /** A button stays as long as there is one at its place, so that the keyboard's focus does. */
@@ -167,8 +197,7 @@ export class Details {
     button.addEventListener('click', (event) => {
       const command = this.#commands[row][at];
       if (typeof command !== 'string') this.#choose(command);
-      // The second half of a double click would repeat a fault, or hit the button that undoes it.
-      else if (event.detail < 2 || /^(write|read) /.test(command)) this.#act(command);
+      else if (isMeant(event, command)) this.#act(command);
     });
     return button;
   }
@@ -178,7 +207,14 @@ export class Details {
       case 'node': {
         const node = state.nodes.get(chosen.id);
         if (!node) break;
-        return { title: `Node ${node.id}`, actions: isGone(node) ? {} : toNode(node, state), facts: factsOf(node), question: `node ${node.id}` };
+        if (isTakenAway(node)) return { title: `Node ${node.id} was taken away`, actions: {}, facts: [], question: '' };
+        return {
+          title: `Node ${node.id}`,
+          actions: isGone(node) ? {} : toNode(node, state),
+          facts: factsOf(node),
+          question: `node ${node.id}`,
+          gist: [node.standing, node.role, node.term, node.leader, node.paused, node.trouble, state.cuts],
+        };
       }
       case 'link': {
         const isOnIt = ({ from, to }) => [from, to].sort().join() === [chosen.from, chosen.to].sort().join();
@@ -207,6 +243,7 @@ export class Details {
           actions: {},
           facts: [['It says', state.logs.get(chosen.node)?.get(chosen.index)?.[1] ?? 'nothing any more: it was removed, or is too long ago to be shown']],
           question: `entry ${chosen.node} ${chosen.index}`,
+          gist: [state.logs.get(chosen.node)?.get(chosen.index), chosen.index <= state.nodes.get(chosen.node)?.commit],
         };
     }
     return {

@@ -40,7 +40,8 @@ class State {
     }
     for (const [id] of event.sent ?? []) this.messages.set(id, messages.get(id));
     for (const [id, isHeld] of event.held ?? []) {
-      if (this.messages.has(id)) this.messages.set(id, { ...this.messages.get(id), heldSince: isHeld ? event.t : undefined });
+      // No copy: only a longer film may tell when the message ends.
+      if (this.messages.has(id)) this.messages.set(id, { __proto__: messages.get(id), heldSince: isHeld ? event.t : undefined });
     }
     for (const [id] of event.gone ?? []) this.messages.delete(id);
     if (event.cuts) this.cuts = event.cuts;

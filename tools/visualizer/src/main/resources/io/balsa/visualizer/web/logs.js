@@ -42,6 +42,11 @@ export class Logs {
     }).observe(place);
   }
 
+  /** Shows the newest entries from now on. */
+  followNewest() {
+    this.#wanted = null;
+  }
+
   #goTo(index) {
     this.#wanted = index >= +this.#slider.max ? null : index;
     this.show(...this.#shown);
@@ -49,12 +54,13 @@ export class Logs {
 
   show(state, chosen) {
     this.#shown = [state, chosen];
-    const key = [this.#width, this.#wanted, ...[...state.nodes.values()].map((node) => [node.last, node.first, node.commit, node.durable, node.applied, node.snapshots, node.up, node.standing].join())];
+    const nodes = shownNodes(state);
+    const key = [this.#width, this.#wanted, ...nodes.map((node) => [node.id, node.last, node.first, node.commit, node.durable, node.applied, node.snapshots, node.up, node.standing].join())];
     key.push(JSON.stringify(chosen ?? null), leaderOf(state)?.id, JSON.stringify(leaderOf(state)?.peers ?? {}));
     if (this.#seen === key.join(';') && this.#logged === state.logged) return;
     this.#seen = key.join(';');
     this.#logged = state.logged;
-    const ids = [...state.nodes.keys()];
+    const ids = nodes.map(({ id }) => id);
     const fitting = Math.max(LEAST_COLUMNS, Math.floor((this.#width - NAMES) / COLUMN));
     if (ids.join() !== [...this.#rows.keys()].join() || fitting !== this.#columns.length) this.#layOut(ids, fitting);
     const count = this.#columns.length;
@@ -62,7 +68,7 @@ export class Logs {
     this.#columns.forEach((head, at) => {
       write(head, `${last - count + 1 + at}`);
     });
-    for (const node of state.nodes.values()) this.#showRow(node, state, last - count + 1, chosen);
+    for (const node of nodes) this.#showRow(node, state, last - count + 1, chosen);
   }
 
   /** Fits the slider to the logs. Returns the last column to show. */
@@ -143,6 +149,11 @@ const lastOf = (log) => Math.max(0, ...(log?.keys() ?? []));
 /** Whether a node was removed, and has stopped. */
 export const isGone = (node) => node.standing === 'removed' && !node.up;
 
+/** Whether nothing is left of a node: it never joined, and its disk is wiped. */
+export const isTakenAway = (node) => node.standing === 'joining' && Boolean(node.wiped);
+
+export const shownNodes = (state) => [...state.nodes.values()].filter((node) => !isTakenAway(node));
+
 /** Whether a node counts in majorities. So may one whose standing is not known: journals need not name the members. */
 export const isVoting = (node) => !['joining', 'learner', 'removed'].includes(node.standing);
 
@@ -161,3 +172,14 @@ export function contactOf(state) {
 
 /** An id that no node has had. */
 export const newIdOf = (state) => Math.max(...state.nodes.keys()) + 1;
+
+/** The commands that start a new node. During a partition it gets the cut links of the node that reaches the most running nodes. */
+export function joinOf(state) {
+  const id = newIdOf(state);
+  const running = [...state.nodes.values()].filter((node) => node.up).map((node) => node.id);
+  const cutsOf = (node) => state.cuts.filter((ends) => ends.includes(node));
+  const missed = (node) => cutsOf(node).filter((ends) => ends.every((end) => running.includes(end))).length;
+  const neighbour = running.reduce((best, node) => (missed(node) < missed(best) ? node : best), contactOf(state));
+  const cuts = cutsOf(neighbour).map((ends) => `cut ${ends.map((end) => (end === neighbour ? id : end)).join('>')}`);
+  return [`join ${id}`, ...cuts].join('\n');
+}

@@ -1,14 +1,14 @@
 /** Puts the parts of the page together: a run, its film, the present moment and what was chosen. */
 
-import { Details } from './details.js';
+import { Details, isMeant } from './details.js';
 import { Film, changesRole, isNews, isOfMessage } from './film.js';
 import { splitByHand } from './knife.js';
 import { Lesson } from './lesson.js';
-import { Logs, contactOf, newIdOf, write } from './logs.js';
+import { Logs, contactOf, joinOf, newIdOf, write } from './logs.js';
 import { Ring, draw } from './ring.js';
 import { refusalOf, runOf } from './run.js';
 import * as server from './server.js';
-import { followTexts, showCalls, showStory } from './texts.js';
+import { followNewestTexts, followTexts, showCalls, showStory } from './texts.js';
 
 const FREE_PLAY = 'cluster nodes=5 delay-ms=30 snapshot-bytes=100 snapshot-every=1000 check-ms=2000\nload 300ms\nrun 5000ms\n';
 /** Real seconds into seconds of the run. */
@@ -26,6 +26,9 @@ const HINT_TO_SPLIT = ' A line drawn through the ring partitions the cluster.';
 
 const $ = (id) => document.getElementById(id);
 
+/** Greys a button out, or not. One that is disabled would lose the keyboard's focus. */
+const offer = (id, isPossible) => ($(id).ariaDisabled = String(!isPossible));
+
 class Page {
   // These four change together, when the film is there.
   run = runOf(FREE_PLAY);
@@ -33,6 +36,7 @@ class Page {
   mistake = '';
   lesson = null;
 
+  lessons = [];
   /** What each mistake breaks. */
   rules = new Map();
   time = 0;
@@ -50,7 +54,8 @@ class Page {
   isTextEdited = false;
 
   #lastFrame = 0;
-  #isExtending = false;
+  /** Resolves when the request for more of the film has ended; null for no request. */
+  #extension = null;
   /** The choice whose film is on its way; null for none. Time stands still meanwhile. */
   #loading = null;
   /** Why the user's last wish failed, why the film does not grow, and that the server is gone; each may be empty. */
@@ -59,8 +64,8 @@ class Page {
   #absence = '';
   /** What had the keyboard's focus before the details got it; null after a click. */
   #opener = null;
-  #asked = '';
-  #isAnswered = true;
+  /** The last question about what was chosen: {topic, at, isAnswered}. Null after a jump in time or to another run. */
+  #asked = null;
   /** The action in progress, and those that wait for it. */
   #actions = [];
 
@@ -80,7 +85,7 @@ class Page {
   // The run.
 
   /**
-   * Fetches the film of a choice: {run, mistake, lesson, event}. Resolves to whether the page has taken it. If not, the page shows what
+   * Fetches the film of a choice: {run, mistake, lesson} and a moment. Resolves to whether the page has taken it. If not, the page shows what
    * it showed before, and says why, unless something else was chosen meanwhile. `objection` may give a reason against a film.
    */
   async #load(choice, objection = () => '') {
@@ -101,7 +106,8 @@ class Page {
 
   #take({ run, mistake, lesson }, film) {
     Object.assign(this, { run, mistake, lesson, film, isTextEdited: false });
-    this.#asked = '';
+    this.#asked = null;
+    this.#extension = null;
     this.#stall = '';
     $('caption').hidden = !lesson;
     $('done').hidden = Boolean(lesson) || !run.can('heal');
@@ -116,8 +122,9 @@ class Page {
   }
 
   #showChoice() {
-    const { mistake, lesson } = this.#loading ?? this;
-    $('lesson').value = lesson?.name ?? '';
+    const { run, mistake } = this.#loading ?? this;
+    // A run that branches off from a lesson keeps its title.
+    $('lesson').value = this.lessons.find(({ title }) => run.text.startsWith(`# ${title}\n`))?.name ?? '';
     $('mistake').value = mistake;
     document.body.setAttribute('aria-busy', String(Boolean(this.#loading)));
     this.#remember();
@@ -128,19 +135,20 @@ class Page {
     this.#showProblem();
   }
 
-  /** What a mistake breaks is told when it happens. */
+  /** What a mistake breaks is told when it happens, which is the last event. */
   #showProblem() {
-    const isToCome = this.mistake && this.time < this.film.end;
+    const isToCome = this.mistake && this.event < this.film.length - 1;
     const problem = [this.#absence || this.#stall, this.#complaint, isToCome ? '' : this.film.error].filter(Boolean).join('\n');
     $('error').hidden = !problem;
     write($('error'), problem);
   }
 
-  async #extend() {
+  #extend() {
+    return (this.#extension ??= this.#fetchMore());
+  }
+
+  async #fetchMore() {
     const { film } = this;
-    const isNear = film.end - this.time < AHEAD_SECONDS * Math.max(1, this.speed);
-    if (this.#isExtending || !isNear || !this.#goesOn) return;
-    this.#isExtending = true;
     const longer = this.run.longer();
     try {
       const answer = await server.film(longer.text, this.mistake, film.length);
@@ -149,13 +157,14 @@ class Page {
       this.run = longer;
       this.#stall = '';
       this.#mark();
-      this.#showProblem();
+      this.show();
+      if (!this.isPlaying) this.#remember();
     } catch (problem) {
       if (film === this.film) this.#stall = problem.message;
       this.#showProblem();
       await server.pause();
     } finally {
-      this.#isExtending = false;
+      if (film === this.film) this.#extension = null;
     }
   }
 
@@ -210,6 +219,7 @@ class Page {
     this.limit = limit;
     this.stop = { time: Infinity, event: Infinity };
     this.askedStep = null;
+    this.#asked = null;
     this.show();
   }
 
@@ -233,13 +243,22 @@ class Page {
   /** Plays or pauses. At its end a run begins again. */
   toggle() {
     if (!this.isPlaying && this.time === this.film.end && !this.#goesOn) this.goTo(0);
+    // The step of a lesson has ended, and the next ones play.
+    if (!this.isPlaying && this.stop.time === Infinity) this.askedStep = null;
     this.setPlaying(!this.isPlaying);
   }
 
-  /** To the next event in a direction that passes a test. */
-  step(direction, test) {
+  /** To the next event in a direction that passes a test. If an open run has none ahead, it goes on first. */
+  async step(direction, test) {
+    const { film, time, event } = this;
     this.isPlaying = false;
-    const next = this.film.find(this.event, direction, test);
+    if (direction > 0 && this.#goesOn && film.find(event, direction, test) < 0) {
+      this.show();
+      await this.#extend();
+      const hasMoved = this.isPlaying || film !== this.film || time !== this.time || event !== this.event;
+      if (hasMoved) return;
+    }
+    const next = film.find(event, direction, test);
     if (next >= 0) this.goToEvent(next);
     else this.goTo(direction < 0 ? 0 : this.film.end);
   }
@@ -257,7 +276,7 @@ class Page {
         this.stop = { time: Infinity, event: Infinity };
         this.setPlaying(false);
       }
-      this.#extend();
+      if (this.#goesOn && this.film.end - this.time < AHEAD_SECONDS * Math.max(1, this.speed)) this.#extend();
       this.show();
     }
   }
@@ -285,9 +304,7 @@ class Page {
     this.logs.show(state, this.chosen);
     showStory($('story'), state.said, this.film);
     showCalls($('calls'), state.calls);
-    // After an action in a plan, the page is up to a millisecond further.
-    const isFresh = ({ began }) => !this.isPlaying && this.time - began < 2 * MILLISECOND;
-    showCalls($('outcomes'), state.actions, (action) => (isFresh(action) ? 'waits for time to pass: press Play' : 'no outcome yet'));
+    showCalls($('outcomes'), state.actions, (action) => this.#awaited(action, state));
     $('details').classList.toggle('open', Boolean(this.chosen));
     this.#askWhy(index, this.details.show(state, this.chosen, this.run));
     this.#showTime();
@@ -296,7 +313,16 @@ class Page {
     followTexts();
   }
 
+  /** What an action without an outcome waits for. */
+  #awaited({ began, node }, { nodes }) {
+    // After an action in a plan, the page is up to a millisecond further.
+    if (!this.isPlaying && this.time - began < 2 * MILLISECOND) return 'waits for time to pass: press Play';
+    const leader = nodes.get(nodes.get(node)?.leader);
+    return leader?.role === 'LEADER' ? 'no outcome yet' : 'waits for a leader';
+  }
+
   #showTime() {
+    for (const id of ['forward', 'message', 'skip']) offer(id, this.#goesOn || this.event < this.film.length - 1);
     $('play').textContent = this.isPlaying ? 'Pause' : 'Play';
     $('clock').max = this.film.end;
     $('clock').value = this.time;
@@ -305,23 +331,21 @@ class Page {
     if (!this.isTextEdited && document.activeElement !== $('text')) $('text').value = this.run.text;
   }
 
-  /** While time passes only now and then, and not before the last answer is there: it is for people. */
-  async #askWhy(index, about) {
-    const moment = this.isPlaying ? Math.floor(performance.now() / WHY_EVERY) : index;
-    const question = `${about};${moment};${this.run.text.length};${this.chosen?.kind}`;
-    if (question === this.#asked) return;
-    if (about !== this.#asked.split(';')[0]) $('why').textContent = '';
-    else if (this.isPlaying && !this.#isAnswered) return;
-    this.#asked = question;
-    this.#isAnswered = !about;
-    if (!about) {
-      $('why').textContent = this.chosen ? '' : HINT + (this.run.can('partition 1') ? HINT_TO_SPLIT : '');
-      return;
-    }
-    const answer = await server.why(this.run.text, this.mistake, this.film.first + index, about).catch((problem) => problem.message);
-    if (question !== this.#asked) return;
-    this.#isAnswered = true;
-    $('why').textContent = answer;
+  /**
+   * An answer goes as soon as it is about another moment. While time passes, that is when its gist changes; until then it is renewed now
+   * and then, and not before the last answer is there: it is for people.
+   */
+  async #askWhy(index, { question, gist }) {
+    const topic = JSON.stringify([question, this.chosen?.kind, this.isPlaying ? gist : index]);
+    const last = this.#asked;
+    if (topic !== last?.topic) write($('why'), this.chosen ? '' : HINT + (this.run.can('partition 1') ? HINT_TO_SPLIT : ''));
+    else if (!this.isPlaying || !last.isAnswered || performance.now() - last.at < WHY_EVERY) return;
+    const asked = { topic, at: performance.now(), isAnswered: false };
+    this.#asked = asked;
+    if (!question) return;
+    const answer = await server.why(this.run.text, this.mistake, this.film.first + index, question).catch((problem) => problem.message);
+    asked.isAnswered = true;
+    if (asked === this.#asked) write($('why'), answer);
   }
 
   /** On the line of time: who began to lead, and what was done. */
@@ -346,6 +370,7 @@ class Page {
 
   /** Plays what a step is about, and stops before the next. */
   goToStep(step) {
+    if (!this.lesson.steps[step]) return;
     const { time, event } = this.lesson.beginningOf(this.film, step);
     this.goTo(time, event + 1);
     this.stop = this.lesson.beginningOf(this.film, step + 1);
@@ -359,22 +384,39 @@ class Page {
     $('caption-title').textContent = title;
     $('caption-text').textContent = steps[step].words;
     $('caption-place').textContent = `${step + 1} of ${steps.length}`;
-    $('caption-back').disabled = step === 0;
-    $('caption-next').disabled = step === steps.length - 1;
+    offer('caption-back', step > 0);
+    offer('caption-next', step < steps.length - 1);
     this.caption = step;
   }
 
   // Links.
 
-  /** The address says what is seen, or is being loaded: a lesson, or the text of the run; the mistake; the time, unless it has just begun. */
+  /** The address says what is seen, or is being loaded: a lesson, or the text of the run; the mistake; the moment, unless it has just begun. */
   get link() {
     const isBeginning = this.isPlaying && this.time === this.film.beginning;
     const { run, mistake, lesson } = this.#loading ?? this;
-    const event = this.#loading?.event ?? (isBeginning ? -1 : this.event);
+    const { event, time, step } = this.#loading ?? (isBeginning ? { event: -1 } : this.#moment);
     const address = new URLSearchParams(lesson ? { lesson: lesson.name } : { run: run.text });
     if (mistake) address.set('mistake', mistake);
-    if (event >= 0) address.set('event', event);
+    for (const [name, value] of Object.entries({ event, time, step })) if (value >= 0) address.set(name, value);
     return new URL(`#${address}`, location.href).href;
+  }
+
+  /** The last event that is shown; and where that does not tell them, the time and the step of a lesson, from 1. */
+  get #moment() {
+    const { film, event, time, askedStep } = this;
+    const isOtherStep = this.lesson && askedStep !== null && askedStep !== this.lesson.stepAt(film, event);
+    return { event, time: time > film.event(event)?.t ? time : undefined, step: isOtherStep ? askedStep + 1 : undefined };
+  }
+
+  /** To a moment that a link names. A time or step that does not fit its event is ignored. */
+  #goToMoment({ event, time, step }) {
+    const { film } = this;
+    const shown = Math.min(event, film.length - 1);
+    const isBetween = time > film.event(shown).t && time <= (film.event(shown + 1)?.t ?? film.end);
+    this.slideTo(isBetween ? time : film.event(shown).t, shown + 1);
+    if (this.lesson?.steps[step - 1]) this.askedStep = step - 1;
+    this.show();
   }
 
   #remember() {
@@ -383,14 +425,15 @@ class Page {
   }
 
   /** Shows what the parameters of an address name. */
-  async open(address, lessons) {
-    const lesson = lessons.find(({ name }) => name === address.get('lesson'));
+  async open(address) {
+    const lesson = this.lessons.find(({ name }) => name === address.get('lesson'));
     const isUnknown = address.has('lesson') && !lesson;
     this.#complain(isUnknown ? `There is no lesson '${address.get('lesson')}'. This is free play.` : '');
     const text = lesson?.text ?? address.get('run') ?? FREE_PLAY;
     const event = !isUnknown && /^\d+$/.test(address.get('event')) ? +address.get('event') : -1;
     const mistake = lesson ? '' : (address.get('mistake') ?? '');
-    if (await this.#begin({ run: runOf(text), mistake, lesson, event })) return;
+    const [time, step] = ['time', 'step'].map((name) => Number.parseFloat(address.get(name)));
+    if (await this.#begin({ run: runOf(text), mistake, lesson, event, time, step })) return;
     // There is no earlier run to go on showing. The text stays, so that it can be corrected.
     if (!this.film.length && !this.#loading && (await this.#begin({ run: runOf(FREE_PLAY), mistake: '', lesson: null, event: -1 }))) {
       this.isTextEdited = true;
@@ -406,8 +449,10 @@ class Page {
     // Of a run that broke by itself, its end is what one wants to see.
     const isBroken = this.film.error && !this.mistake;
     this.chosen = null;
+    this.logs.followNewest();
+    followNewestTexts();
     this.isPlaying = choice.event < 0 && !isBroken;
-    if (choice.event >= 0) this.goToEvent(Math.min(choice.event, this.film.length - 1));
+    if (choice.event >= 0) this.#goToMoment(choice);
     else if (this.lesson) this.goToStep(0);
     else this.goTo(isBroken ? this.film.end : 0);
     this.#remember();
@@ -419,11 +464,23 @@ function addOptions(select, values) {
   for (const { name, title } of values) select.append(new Option(title, name));
 }
 
+/** Shows a theme and stores it, or else shows the stored one. */
+function useTheme(theme) {
+  try {
+    if (theme) localStorage.setItem('theme', theme);
+    else theme = localStorage.getItem('theme');
+  } catch {
+    // A browser that blocks storage keeps the theme until a reload.
+  }
+  if (theme) document.documentElement.dataset.theme = theme;
+}
+
 async function begin() {
+  useTheme();
   const page = new Page();
   const [texts, mistakes] = await Promise.all([server.lessons(), server.mistakes()]);
-  const lessons = texts.map((text) => new Lesson(text));
-  addOptions($('lesson'), lessons);
+  page.lessons = texts.map((text) => new Lesson(text));
+  addOptions($('lesson'), page.lessons);
   for (const [label, ofTopic] of Map.groupBy(mistakes, ({ topic }) => topic)) {
     addOptions($('mistake').appendChild(Object.assign(document.createElement('optgroup'), { label })), ofTopic);
   }
@@ -431,7 +488,7 @@ async function begin() {
   for (const speed of SPEEDS) $('speed').append(new Option(speed === 1 ? 'real time' : `${speed} ×`, speed, speed === USUAL_SPEED, speed === USUAL_SPEED));
 
   const on = (id, what, listener) => $(id).addEventListener(what, listener);
-  const open = (parameters) => page.open(new URLSearchParams(parameters), lessons);
+  const open = (parameters) => page.open(new URLSearchParams(parameters));
   const openLesson = () => open($('lesson').value ? { lesson: $('lesson').value } : {});
   const openMistake = () => {
     const mistake = mistakes.find(({ name }) => name === $('mistake').value);
@@ -465,26 +522,27 @@ async function begin() {
     setTimeout(() => ($('share').textContent = 'Copy link'), 3000);
   });
   on('theme', 'click', () => {
-    const root = document.documentElement;
-    const isDark = matchMedia('(prefers-color-scheme: dark)').matches;
-    root.dataset.theme = (root.dataset.theme ?? (isDark ? 'dark' : 'light')) === 'dark' ? 'light' : 'dark';
+    const usual = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light';
+    useTheme((document.documentElement.dataset.theme ?? usual) === 'dark' ? 'light' : 'dark');
   });
   const inCluster = {
     Write: (contact) => `write ${contact} r1=${page.film.length % 1000}`,
     'Partition 1,2': () => 'partition 1,2',
-    'Add node': (contact, next) => `join ${next}\nchange ${contact} add=${next}`,
+    'Add node': (contact, next, join) => `${join}\nchange ${contact} add=${next}`,
     Heal: () => 'heal',
   };
   for (const [words, command] of Object.entries(inCluster)) {
     const button = Object.assign(document.createElement('button'), { type: 'button', textContent: words });
-    button.dataset.command = command(1, 9);
-    button.addEventListener('click', () => page.act((state) => command(contactOf(state), newIdOf(state))));
+    button.dataset.command = command(1, 9, 'join 9');
+    button.addEventListener('click', (event) => {
+      if (isMeant(event, button.dataset.command)) page.act((state) => command(contactOf(state), newIdOf(state), joinOf(state)));
+    });
     $('cluster-actions').append(button);
   }
   splitByHand($('ring'), page.ring, (nodes) => page.act(`partition ${nodes}`));
   document.addEventListener('keydown', (event) => {
-    // Lists of choices keep the arrows up and down, and enter.
-    const isTaken = event.target.matches(event.key === ' ' ? 'textarea, button' : 'textarea, #logs-end');
+    // Lists of choices keep the arrows up and down, enter and space.
+    const isTaken = event.target.matches(event.key === ' ' ? 'textarea, button, select' : 'textarea, #logs-end');
     if (isTaken || event.ctrlKey || event.metaKey || event.altKey) return;
     const test = event.shiftKey ? changesRole : () => true;
     const keys = {

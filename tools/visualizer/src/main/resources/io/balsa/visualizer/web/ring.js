@@ -1,6 +1,6 @@
 /** The cluster as a ring: nodes, links, and messages under way. */
 
-import { isGone, isVoting, write } from './logs.js';
+import { isGone, isVoting, shownNodes, write } from './logs.js';
 
 const NAMESPACE = 'http://www.w3.org/2000/svg';
 const CENTER = { x: 260, y: 260 };
@@ -103,9 +103,10 @@ export class Ring {
 
   /** Shows a moment. `time` may lie between two events: timers and messages move all the time. */
   show(state, time, chosen) {
-    const ids = [...state.nodes.keys()];
+    const nodes = shownNodes(state);
+    const ids = nodes.map(({ id }) => id);
     if (ids.join() !== [...this.#places.keys()].join()) this.#layOut(ids);
-    for (const node of state.nodes.values()) this.#showNode(node, time, chosen);
+    for (const node of nodes) this.#showNode(node, time, chosen);
     const cut = new Set(state.cuts.map(([from, to]) => `${from}>${to}`));
     for (const { from, to, group, there, back } of this.#links) {
       set(group, 'display', isGone(state.nodes.get(from)) || isGone(state.nodes.get(to)) ? 'none' : 'inline');

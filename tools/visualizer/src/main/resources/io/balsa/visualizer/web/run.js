@@ -29,14 +29,12 @@ class ScenarioRun {
     return !/^\S+-snapshots? /.test(command) || / snapshot-bytes=/.test(this.text);
   }
 
+  /** Adds a line and changes none, because only then does the longer film begin with all the events of this one. */
   longer() {
     const lines = this.text.trimEnd().split('\n');
     // What commands print lasts from a rule to an empty line, and is not played.
     if (lines.findLast((line) => /^(----)?$/.test(line.trim()))?.trim()) lines.push('');
-    const last = /^run (\d+)(ms|s)$/.exec(lines.at(-1));
-    const played = last ? +last[1] * (last[2] === 's' ? 1000 : 1) : 0;
-    if (last) lines.pop();
-    return new ScenarioRun([...lines, `run ${played + MORE_SECONDS * 1000}ms`, ''].join('\n'));
+    return new ScenarioRun([...lines, `run ${MORE_SECONDS}s`, ''].join('\n'));
   }
 
   /** The same up to a moment, and then what is done. `shown` is the last event of that moment: several commands may have one time. */
@@ -44,10 +42,12 @@ class ScenarioRun {
     const kept = [];
     const source = this.text.split('\n');
     const span = (seconds) => (OF_MESSAGE.test(command) ? exactly(seconds) : `${milliseconds(seconds)}ms`);
+    // The cluster and the load that it begins with belong to every history, however early it branches off.
+    const setUpEnds = film.lines.find(({ text }, at) => at > 0 && !text.startsWith('load '))?.line ?? Infinity;
     let read = 0;
     for (const { line, text, from, to, event } of film.lines) {
       const isToCome = from > time || (from === time && event > shown);
-      if (isToCome && line > film.lines[0].line) break;
+      if (isToCome && line >= setUpEnds) break;
       // What was expected of a test counts no more: the history is another one.
       kept.push(...source.slice(read, line - 1).filter((other) => other.startsWith('#')));
       read = line;
@@ -59,9 +59,8 @@ class ScenarioRun {
         if (name === 'campaign') kept.push(`leap ${node} 2s`);
         if (time > from) kept.push(`run ${span(time - from)}`);
       }
-      if (to > time) break;
     }
-    return new ScenarioRun([...kept, command, `run ${MORE_SECONDS * 1000}ms`, ''].join('\n'));
+    return new ScenarioRun([...kept, command, `run ${MORE_SECONDS}s`, ''].join('\n'));
   }
 }
 
@@ -81,6 +80,14 @@ const ACTIONS = [
   [/^readmit \d+ (\d+)$/, 'readmit node=$1'],
 ];
 
+/** The actions of a plan that do what a command does; null if there are none. A link can be cut only after its node has joined. */
+function actionsOf(command) {
+  const cuts = command.match(/^cut .*/gm) ?? [];
+  const parts = [command.replaceAll(/^cut .*\n?/gm, ''), ...cuts].filter(Boolean);
+  const forms = parts.map((part) => ACTIONS.find(([form]) => form.test(part)));
+  return forms.every(Boolean) ? parts.map((part, at) => part.replace(...forms[at])) : null;
+}
+
 /** A plan of the simulator, on one line: `seed=7 nodes=5; 0.350s crash node=2`. Its end is part of it. */
 class PlanRun {
   constructor(text) {
@@ -96,19 +103,19 @@ class PlanRun {
   }
 
   can(command) {
-    return ACTIONS.some(([form]) => form.test(command)) && (!command.startsWith('take-snapshot') || / snapshot-log-bytes=/.test(this.text));
+    return Boolean(actionsOf(command)) && (!command.startsWith('take-snapshot') || / snapshot-log-bytes=/.test(this.text));
   }
 
   /** Null for what a plan cannot say. */
   act(film, { time, event }, command) {
-    const known = ACTIONS.find(([form]) => form.test(command));
-    if (!known) return null;
+    const added = actionsOf(command);
+    if (!added) return null;
     const [head, ...actions] = this.text.trim().split(/;\s*/);
     // Several may have one time. The story tells each when it is done.
     const told = film.stateAt(event).said.filter(({ text }) => text.startsWith('--- ')).length;
     const kept = actions.sort((a, b) => Number.parseFloat(a) - Number.parseFloat(b)).slice(0, told);
     const at = (milliseconds(time) / 1000).toFixed(3);
-    return new PlanRun([head, ...kept, `${at}s ${command.replace(...known)}`].join('; '));
+    return new PlanRun([head, ...kept, ...added.map((action) => `${at}s ${action}`)].join('; '));
   }
 }
 

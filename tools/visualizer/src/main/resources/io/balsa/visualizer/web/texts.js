@@ -5,7 +5,7 @@ const MOST_LINES = 200;
 const make = (name, text, className = '') => Object.assign(document.createElement(name), { textContent: text, className });
 
 /** Lists that somebody moved away from their end: they stay where they are. */
-const left = new WeakSet();
+const left = new Set();
 /** Lists that have grown. */
 const grown = new Set();
 
@@ -24,6 +24,9 @@ export function followTexts() {
   for (const list of grown) if (!left.has(list)) list.scrollTop = 1e9;
   grown.clear();
 }
+
+/** Makes every list follow its end again. */
+export const followNewestTexts = () => left.clear();
 
 /** Shows these lines; one that is there already stays, so that a screen reader is told only what is new. */
 function fill(list, wanted, build) {

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A film has what happened, and the engine itself says why. */
@@ -33,16 +36,29 @@ class FilmTest {
         return text.substring(0, text.indexOf(end));
     }
 
+    /** The first text ends between two turns of the nodes, where only their timers have moved. */
     @Test
-    void aLongerRunBeginsWithTheSameEvents() {
-        String film = Film.of(RUN + "1s\n", 0);
-        String longer = Film.of(RUN + "2s\n", 0);
-        int events = eventsOf(film);
-        assertThat(events).isGreaterThan(100).isLessThan(eventsOf(longer));
-        String last = film.substring(film.lastIndexOf("{\"t\":"), film.indexOf("],\"first\""));
-        assertThat(longer).contains(last);
-        assertThat(Film.of(RUN + "2s\n", events)).doesNotContain(last).hasSizeLessThan(longer.length());
-        assertThat(Film.of(RUN + "2s\n", 0)).isEqualTo(longer);
+    void aTextWithMoreLinesBeginsWithTheSameEvents() {
+        String run = RUN + "1003ms\n";
+        String more = run + "run 1s\n";
+        List<JsonNode> events = new ArrayList<>(eventsIn(Film.of(run, 0)));
+        assertThat(events).hasSizeGreaterThan(100);
+        assertThat(events.addAll(eventsIn(Film.of(more, events.size())))).isTrue();
+        assertThat(events).isEqualTo(eventsIn(Film.of(more, 0)));
+    }
+
+    private static List<JsonNode> eventsIn(String film) {
+        return JsonMapper.shared().readTree(film).get("events").valueStream().toList();
+    }
+
+    /** No checker fails here, but a demand of the plan. */
+    @Test
+    void theLastEventOfARunThatFailsIsItsFailure() {
+        String film = Film.of("seed=1 nodes=1 safety-ms=4000; 3.000s keep-leader ms=500; 3.100s crash node=1", 0);
+        JsonNode last = eventsIn(film).getLast();
+        assertThat(film).doesNotContain("\"error\":\"\"");
+        assertThat(last.path("said").toString()).contains("the run fails in this step");
+        assertThat(last.get("t")).isEqualTo(JsonMapper.shared().readTree(film).get("end"));
     }
 
     @ParameterizedTest

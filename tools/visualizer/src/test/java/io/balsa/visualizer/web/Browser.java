@@ -52,6 +52,8 @@ final class Browser implements AutoCloseable {
                 .setBinary(browser)
                 .addArguments("--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync")
                 .addArguments("--disable-background-networking", "--disable-component-update")
+                .addArguments("--disable-breakpad", "--disable-domain-reliability", "--no-pings")
+                .addArguments("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
                 .addArguments("--user-data-dir=" + profile.resolve("profile"));
         if (System.getProperty("user.name").equals("root")) {
             // Chromium starts for nobody else without its sandbox.
@@ -73,7 +75,7 @@ final class Browser implements AutoCloseable {
         driver.executeCdpCommand("Emulation.setDeviceMetricsOverride", screen);
     }
 
-    private static Optional<File> find(String name) {
+    static Optional<File> find(String name) {
         return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(folder -> new File(folder, name))
                 .filter(File::canExecute)

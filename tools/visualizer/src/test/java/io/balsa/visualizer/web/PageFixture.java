@@ -21,6 +21,9 @@ abstract class PageFixture {
     /** Only detects a hang. Each action replays the whole run, which takes half a minute on a saturated machine, and actions queue. */
     static final Duration PATIENCE = Duration.ofMinutes(4);
 
+    /** Node 1 leads three nodes. */
+    static final String LED = "cluster nodes=3 delay-ms=30 check-ms=2000\ncampaign 1\nrun 1s\n";
+
     /** A browser of its own for each test would take most of the time. */
     static Browser browser;
 
@@ -90,6 +93,25 @@ abstract class PageFixture {
     static void seek(double seconds) {
         browser.run("const clock = document.querySelector('#clock'); clock.value = " + seconds
                 + "; clock.dispatchEvent(new Event('input')); clock.dispatchEvent(new Event('change'))");
+    }
+
+    /** The slider's {@code value} or {@code max}. */
+    static double seconds(String property) {
+        return Double.parseDouble(String.valueOf(browser.run("return document.querySelector('#clock')." + property)));
+    }
+
+    /** Plays from the end of the film into its extension, and pauses. @return where the film ended before */
+    static double playPastTheEnd() {
+        double end = seconds("max");
+        seek(end);
+        browser.run("""
+            const [clock, play] = ['#clock', '#play'].map(part => document.querySelector(part));
+            const pauseLater = () => (clock.value > %s ? play.click() : requestAnimationFrame(pauseLater));
+            play.click();
+            pauseLater()\
+            """.formatted(end + 0.01));
+        awaitText(browser, "#play", "Play");
+        return end;
     }
 
     /** The selector of a node in the ring. */

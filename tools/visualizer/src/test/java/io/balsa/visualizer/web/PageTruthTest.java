@@ -203,4 +203,114 @@ class PageTruthTest extends PageFixture {
         assertThat(fact("Voters that it knows")).isEqualTo("1, 2, 4");
         assertThat(browser.text("#actions")).isEmpty();
     }
+
+    @Test
+    void aRequestWithoutAMajorityWaitsForALeaderAndIsThenRefused() {
+        openEndOf(LED + "crash 1\ncrash 2\nrun 3s\n");
+        act("Add node");
+        seek(10);
+        assertThat(browser.text("#outcomes")).contains("add node 4 through node 3: waits for a leader");
+        while (seconds("value") < 66) {
+            playPastTheEnd();
+        }
+        assertThat(browser.text("#outcomes")).contains("add node 4 through node 3: refused: it reached no leader");
+    }
+
+    /** A message takes 30 ms, so the first event after the end of this text is the arrival of the entry. */
+    @Test
+    void aMessageThatHasArrivedLeavesTheRing() {
+        openEndOf(LED + "write 1 r1=1\nrun 30ms\n");
+        String isInFlight = "document.querySelector('.message[aria-label^=entry]')";
+        assertThat(isTrue(isInFlight)).isTrue();
+        playPastTheEnd();
+        assertThat(isTrue(isInFlight)).isFalse();
+    }
+
+    @Test
+    void aNodeHasOneStanding() {
+        openEndOf(LED + "join 4\nrun 100ms\n");
+        browser.click(node(4));
+        awaitText(browser, "#why", "It is no member yet");
+        assertThat(fact("Standing")).isEqualTo("joining");
+        assertThat(browser.text("#facts")).doesNotContainIgnoringCase("learner");
+        act("Add member");
+        seek(4);
+        act("Wipe");
+        act("Start");
+        seek(4.01);
+        assertThat(fact("Standing")).isEqualTo("voter");
+        assertThat(browser.text("#facts")).doesNotContainIgnoringCase("learner");
+    }
+
+    /** No further answer comes, so only the page itself can take the explanation away. */
+    @Test
+    void anExplanationGoesWithItsMoment() {
+        openEndOf(LED + "join 4\nrun 1s\nchange 1 add=4\nrun 20s\n");
+        browser.click(node(4));
+        awaitText(browser, "#why", "follows node 1");
+        String silence = "window.ask = fetch; window.fetch = () => new Promise(() => {})";
+        browser.run(silence);
+        seek(1.5);
+        assertThat(browser.text("#why")).as("after a jump").isEmpty();
+
+        browser.run("window.fetch = window.ask");
+        seek(1.2);
+        browser.choose("#speed", "0.01");
+        browser.click("#play");
+        awaitText(browser, "#why", "It is no member yet");
+        browser.run(silence);
+        browser.choose("#speed", "1");
+        awaitText(browser, node(4), "follower");
+        assertThat(browser.text("#why")).as("while time passes").isEmpty();
+    }
+
+    @Test
+    void theWordsOfALessonFollowWhenItPlaysOn() {
+        browser.goTo(home() + "#lesson=pre-vote");
+        awaitText(browser, "#caption-place", "1 of 4");
+        browser.choose("#speed", "10");
+        awaitText(browser, "#play", "Play");
+        browser.click("#play");
+        awaitText(browser, "#story", "--- heal");
+        assertThat(browser.text("#caption-place")).isEqualTo("4 of 4");
+    }
+
+    @Test
+    void theLeaderIsNotOfferedToBecomeLeader() {
+        openEndOf(LED);
+        browser.click(node(2));
+        assertThat(browser.text("#actions")).contains("Campaign", "Transfer leadership");
+        browser.click(node(1));
+        assertThat(browser.text("#actions")).contains("Stop").doesNotContain("Campaign", "Transfer leadership");
+    }
+
+    private static Object cutLinks() {
+        return browser.run("return document.querySelectorAll('.link.cut').length");
+    }
+
+    @Test
+    void aNodeThatIsAddedDuringAPartitionStandsOnTheLargerSide() {
+        openEndOf(LED + "isolate 1\n");
+        act("Add node");
+        seek(1.6);
+        assertThat(cutLinks()).isEqualTo(6L);
+        assertThat(browser.text("#logs tbody tr:nth-child(4)")).doesNotContain("term");
+        browser.click(node(4));
+        awaitText(browser, "#why", "cuts node 4 off from node 1.");
+        seek(6);
+        act(3, "Replace");
+        seek(10);
+        assertThat(row(5)).isEqualTo("Node 5 voter");
+        assertThat(cutLinks()).isEqualTo(8L);
+    }
+
+    @Test
+    void aNodeThatIsAddedToAPlanStandsOnOneSideToo() {
+        openEndOf("seed=1 nodes=3 safety-ms=1500; 0.500s isolate node=1");
+        seek(1);
+        act("Add node");
+        browser.click(node(4));
+        awaitText(browser, "#why", "cuts node 4 off from node 1.");
+        assertThat(cutLinks()).isEqualTo(6L);
+    }
 }
