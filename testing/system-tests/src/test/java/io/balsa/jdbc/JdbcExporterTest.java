@@ -301,6 +301,10 @@ class JdbcExporterTest {
 
         released.complete(null);
         await().until(() -> !table.sql("select holder from balsa_exports").equals(holder));
+        // Without events too, it shows that it is alive.
+        String revision = table.sql("select revision from balsa_exports").getFirst();
+        await().until(() -> !table.sql("select 1 from balsa_exports where revision > 1 + " + revision)
+                .isEmpty());
         table.publish(node, 11, 20);
 
         table.awaitNumbers(20);

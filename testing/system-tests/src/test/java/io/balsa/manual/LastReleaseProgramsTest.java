@@ -80,7 +80,10 @@ class LastReleaseProgramsTest {
         List<String> sources = new ArrayList<>(LastRelease.sources(manual));
         sources.addAll(List.of(TICKER_NODE, RUN_TESTS));
         classes = Javac.compile(shared.resolve("classes"), sources);
-        for (String resource : manual.files("examples/services/src/test/resources", "")) {
+        List<String> resources = manual.files("examples/services/src", "").stream()
+                .filter(file -> file.contains("/resources/"))
+                .toList();
+        for (String resource : resources) {
             Files.copy(
                     shared.resolve(resource), classes.resolve(Path.of(resource).getFileName()));
         }

@@ -34,10 +34,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The bank's three servers and a database as processes, with TLS. The table must equal what the callers were told over HTTP. */
 @Tag("thorough")
@@ -70,27 +69,33 @@ class BankExportTest {
         CleanUp.later(http::shutdownNow);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void theTableEqualsTheCallersResults(Database.Kind kind) throws Exception {
+    @Test
+    void onPostgres() throws Exception {
+        theTableEqualsTheCallersResults(Database.Kind.POSTGRES);
+    }
+
+    @Test
+    void onH2() throws Exception {
+        theTableEqualsTheCallersResults(Database.Kind.H2);
+    }
+
+    private void theTableEqualsTheCallersResults(Database.Kind kind) throws Exception {
         Database database = Database.start(kind, directory);
         Database.rows(database.url(), Files.readString(TABLE));
         IDS.forEach(id -> cluster.start(id, List.of(), BankServer.class, ports.get(id - 1), database.url()));
 
         underLoad(() -> {
-            for (int round = 0; round < 2; round++) {
-                awaitMore(() -> rows(database).size());
-                killLeader();
-            }
+            awaitMore(() -> rows(database).size());
+            killLeader();
         });
-        assertExported(database, "killed leaders");
+        assertExported(database, "a killed leader");
 
         underLoad(() -> {
             database.stop();
             killLeader();
             database.start();
         });
-        assertExported(database, "a stopped database");
+        assertExported(database, "a stopped database and another killed leader");
 
         database.stop();
         underLoad(() -> {});
@@ -98,12 +103,14 @@ class BankExportTest {
         database.start();
         assertExported(database, "a restore with the table behind");
 
-        Path backup = backUp("level");
-        restore(backup);
-        Set<String> inBackup = Set.copyOf(results);
+        restore(backUp("level"));
         underLoad(() -> {});
         assertExported(database, "a restore with the table level");
 
+        Path backup = backUp("ahead");
+        Set<String> inBackup = Set.copyOf(results);
+        underLoad(() -> {});
+        assertExported(database, "the backup");
         restore(backup);
         results.retainAll(inBackup);
         underLoad(() -> {});
