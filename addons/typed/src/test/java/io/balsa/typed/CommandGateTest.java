@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -12,6 +13,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.balsa.api.Command;
 import io.balsa.api.Effects;
 import io.balsa.api.StateMachineSchema;
+import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.statemachine.Service;
 import io.balsa.typed.annotation.Alias;
 import io.balsa.typed.annotation.Default;
@@ -108,6 +110,22 @@ class CommandGateTest {
 
         assertThat(gate.decode(entry(other.encodeCommand(Two.A)))).isEqualTo(Two.A);
         assertThat(Objects.requireNonNull(service.schemas().own()).text()).isEqualTo(textOf(first));
+    }
+
+    /** The other replicas apply it. */
+    @Test
+    void aCommandThatOnlyThisReleaseCannotDecodeIsNotRolledBack() {
+        var next = Bank.protocol(Bank.Second.class, true);
+        var machine = new Bank<>(Bank.protocol(Bank.First.class, true));
+        machine.attach(new Engine(textOf(next)));
+        Command bonus = entry(next.encodeCommand(new Bank.Second.Bonus()));
+        Object before = machine.undoableState().begin();
+
+        IllegalStateException unknown =
+                catchThrowableOfType(IllegalStateException.class, () -> machine.apply(bonus, new ResultBuffer(100)));
+
+        assertThat(unknown).hasMessageContaining("knows the command");
+        assertThat(machine.undoableState().rollBack(before, unknown)).isFalse();
     }
 
     enum Currency {

@@ -6,8 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Identity;
+import io.balsa.api.StateMachine;
 import io.balsa.node.StateMachineException;
+import io.balsa.simulator.Operation;
+import io.balsa.simulator.Simulation;
+import io.balsa.simulator.SimulationOptions;
 import io.balsa.simulator.TestDriver;
+import io.balsa.simulator.upgrade.RollingUpgrade;
 import io.balsa.typed.Cards.Break;
 import io.balsa.typed.Cards.Hold;
 import io.balsa.typed.Cards.Remind;
@@ -17,9 +22,13 @@ import io.balsa.typed.Scripted.Format;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -121,6 +130,68 @@ class RollbackTest {
 
         assertThat(cards.submit(new Reverse(7))).isEqualTo("no such hold");
         assertThat(cards.rollbacks()).hasSize(1);
+    }
+
+    private static Simulation simulation(Supplier<StateMachine> machines) {
+        return new Simulation(1, SimulationOptions.of(3).stateMachine(machines));
+    }
+
+    private static TypedOutcome<String> submit(Simulation simulation, Request request) {
+        Operation call = simulation.await(simulation.client(1).propose(Cards.PROTOCOL.encodeCommand(request)));
+        return Cards.PROTOCOL.decode(Objects.requireNonNull(call.outcome()));
+    }
+
+    @Test
+    void aSimulationFailsUnlessItExpectsTheException() {
+        try (Simulation simulation = simulation(Cards::new)) {
+            simulation.leader();
+            assertThatThrownBy(() -> submit(simulation, new Reverse(7))).hasRootCauseMessage("hold 7");
+        }
+        try (Simulation simulation = simulation(Cards::new)) {
+            simulation.expectRollbacks(NullPointerException.class);
+            simulation.leader();
+            submit(simulation, new Hold(8, 100));
+            submit(simulation, new Remind(3));
+
+            assertThat(submit(simulation, new Reverse(7))).isInstanceOf(TypedOutcome.Rejected.class);
+
+            simulation.advance(Duration.ofMillis(2 * Cards.HOLD_MS));
+            assertThat(simulation.events().stream().map(Cards.EVENTS::decode)).containsExactly("held 8", "expired 8");
+        }
+    }
+
+    @Test
+    void aSimulationReportsAnExceptionOfOneInstance() {
+        AtomicInteger instances = new AtomicInteger();
+        SimulationOptions options = SimulationOptions.of(3)
+                .bare()
+                .stateMachine(
+                        () -> instances.incrementAndGet() % 2 == 0 ? new Cards() : new Cards.FixedWithoutVersion());
+        try (Simulation simulation = new Simulation(1, options)) {
+            simulation.expectRollbacks(NullPointerException.class);
+            simulation.leader();
+
+            assertThatThrownBy(() -> submit(simulation, new Reverse(7)))
+                    .hasMessageContaining("an exception in one instance only");
+        }
+    }
+
+    @ParameterizedTest(name = "hosts: {0}")
+    @ValueSource(booleans = {false, true})
+    @Tag("thorough")
+    void aRollingUpgradePassesOnlyIfTheFixWaitsForItsVersion(boolean isOnHosts) {
+        RollingUpgrade buggy = RollingUpgrade.from(
+                        Cards::new,
+                        n -> Cards.PROTOCOL.encodeCommand(n % 3 == 0 ? new Reverse(n % 7) : new Hold(n % 5, n)))
+                .expectRollbacks(NullPointerException.class);
+        RollingUpgrade upgrade = isOnHosts ? buggy.onHosts() : buggy;
+
+        assertThat(upgrade.to(Cards.Fixed::new).report(1).transcript())
+                .asString()
+                .contains("NullPointerException", "no such hold");
+        assertThatThrownBy(() -> upgrade.to(Cards.FixedWithoutVersion::new).run(1))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("versionInForce()");
     }
 
     sealed interface Phase {}

@@ -116,6 +116,12 @@ class EventLogTest {
         Objects.requireNonNull(events.onSnapshot(1000, true, true)).flush();
         store.losePower();
 
+        assertThat(storedEvents()).isEqualTo(kept);
+        assertThat(events.addedBytes()).isEqualTo(100L * kept.size());
+        assertThat(events.missingFrom(2)).isNull();
+    }
+
+    private List<String> storedEvents() throws IOException {
         List<String> stored = new ArrayList<>();
         for (Span span : store.list().stream().sorted().toList()) {
             EventBlock block = Objects.requireNonNull(EventBlock.of(store.read(span), span.from(), span.to()));
@@ -124,9 +130,7 @@ class EventLogTest {
                         + (block.after(at) - at));
             }
         }
-        assertThat(stored).isEqualTo(kept);
-        assertThat(events.addedBytes()).isEqualTo(100L * kept.size());
-        assertThat(events.missingFrom(2)).isNull();
+        return stored;
     }
 
     private static NewEvent event(long index, int number, int length) {

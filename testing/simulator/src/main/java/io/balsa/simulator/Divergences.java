@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Has the nodes compare their state machines, as they do in production, and makes one of them diverge.
  *
- * <p>The fault adds a byte to results, or changes the state hash. Clients read neither, so their history is judged as usual. It lasts in
+ * <p>The fault adds a byte to results, or changes the state hash. A state machine that can be rolled back keeps its results, and throws at the timers
+ * that change nothing instead. Clients see none of that, so their history is judged as usual. It lasts in
  * the snapshots of its node. A wrong state hash also spreads to every node that installs one.
  *
  * @hidden Internal, not part of the API.

@@ -6,6 +6,7 @@ import io.balsa.api.Effects;
 import io.balsa.api.StateMachine;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.internal.statemachine.LostTimers;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.internal.statemachine.WholeEvent;
 import io.balsa.internal.wire.FeedEvent;
 import io.balsa.internal.wire.StoredEvent;
@@ -13,9 +14,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Two instances of a state machine are given the same commands. What the first one does is done; the second one hears the same of it. */
@@ -43,6 +46,12 @@ final class EchoedEffects {
     /** By the first instance, for that input. */
     final List<CommandFeed.Event> published = new ArrayList<>();
 
+    /** What the observers hear of the open transaction once it has succeeded; null outside one. */
+    private @Nullable List<Runnable> heldReports;
+
+    /** Before the first effect of the last transaction; null if it had none. */
+    private @Nullable EngineState beforeEffects;
+
     private record TimerChange(long timer, long deadlineBeforeMs) {}
 
     EchoedEffects(Simulation simulation, Node node, Effects real, Transcript transcript, Consumer<String> onSchema) {
@@ -56,6 +65,55 @@ final class EchoedEffects {
     /** For the instance that is called first. @param underTest that instance, if it must handle its timers */
     Effects first(@Nullable StateMachine underTest) {
         return new First(underTest);
+    }
+
+    /** A transaction begins. */
+    void holdReports() {
+        heldReports = new ArrayList<>();
+        beforeEffects = null;
+    }
+
+    /** @return whether the transaction has had an effect */
+    boolean endHolding(boolean hasSucceeded) {
+        if (hasSucceeded) {
+            Objects.requireNonNull(heldReports).forEach(Runnable::run);
+        }
+        heldReports = null;
+        return beforeEffects != null;
+    }
+
+    /** The engine has undone the effects of the last transaction. */
+    void reportRollback() {
+        if (beforeEffects != null) {
+            simulation
+                    .observers()
+                    .onRollback(node, service().applyingIndex(), beforeEffects, EngineState.of(service()));
+        }
+    }
+
+    private Service service() {
+        return Objects.requireNonNull(node.host().process()).loop().service();
+    }
+
+    private void beforeEffect() {
+        if (heldReports != null && beforeEffects == null) {
+            beforeEffects = EngineState.of(service());
+        }
+    }
+
+    private void report(Runnable toObservers) {
+        if (heldReports == null) {
+            toObservers.run();
+        } else {
+            heldReports.add(toObservers);
+        }
+    }
+
+    /** The same for bytes that are valid only now. */
+    private void report(DirectBuffer bytes, int offset, int length, Consumer<DirectBuffer> toObservers) {
+        UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
+        copy.putBytes(0, bytes, offset, length);
+        report(() -> toObservers.accept(copy));
     }
 
     private final class First extends WithSchema {
@@ -72,6 +130,7 @@ final class EchoedEffects {
 
         @Override
         public void schedule(long timer, long atMs) {
+            beforeEffect();
             ofFirst = fold(ofFirst, timer, atMs);
             TimerChange change = new TimerChange(timer, real.deadlineMs(timer));
             real.schedule(timer, atMs);
@@ -88,6 +147,7 @@ final class EchoedEffects {
 
         @Override
         public boolean cancel(long timer) {
+            beforeEffect();
             ofFirst = fold(ofFirst, timer, -1);
             TimerChange change = new TimerChange(timer, real.deadlineMs(timer));
             boolean wasPending = real.cancel(timer);
@@ -97,12 +157,14 @@ final class EchoedEffects {
 
         @Override
         public boolean send(long session, DirectBuffer message, int offset, int length) {
+            beforeEffect();
             return onSend(session, message, offset, length, real.send(session, message, offset, length));
         }
 
         /** One call of the engine, which stores the message once. The second instance sends it to each session. */
         @Override
         public int sendToAllSessions(DirectBuffer message, int offset, int length) {
+            beforeEffect();
             int count = real.sendToAllSessions(message, offset, length);
             for (long session = nextSession(0); session != 0; session = nextSession(session)) {
                 onSend(session, message, offset, length, true);
@@ -113,38 +175,48 @@ final class EchoedEffects {
         private boolean onSend(long session, DirectBuffer message, int offset, int length, boolean isSent) {
             ofFirst = fold(ofFirst, session, Transcript.hashOf(message, offset, length));
             if (isSent) {
-                simulation.hearing.onSend(node, session, message, offset, length, index);
-                transcript.onMessage(session, message, offset, length);
+                report(message, offset, length, bytes -> {
+                    simulation.hearing.onSend(node, session, bytes, 0, length, index);
+                    transcript.onMessage(session, bytes, 0, length);
+                });
             }
             return told(isSent);
         }
 
         @Override
         public void publish(String topic, DirectBuffer event, int offset, int length) {
+            beforeEffect();
             real.publish(topic, event, offset, length);
-            node.storage().eventFiles().onPublished(StoredEvent.EVENT + FeedEvent.LENGTH + topic.length() + length);
-            simulation.observers().onPublish(node, topic, event, offset, length);
             ofFirst = foldEvent(ofFirst, topic, event, offset, length);
-            published.add(WholeEvent.copyOf(topic, index, timeMs, event, offset, length));
-            transcript.onEvent(published.getLast());
+            WholeEvent copy = WholeEvent.copyOf(topic, index, timeMs, event, offset, length);
+            if (heldReports == null) {
+                // Events that are rolled back are never written, so those of a transaction are not judged.
+                node.storage().eventFiles().onPublished(StoredEvent.EVENT + FeedEvent.LENGTH + topic.length() + length);
+            }
+            report(() -> {
+                simulation.observers().onPublish(node, topic, copy.buffer(), 0, length);
+                published.add(copy);
+                transcript.onEvent(copy);
+            });
         }
 
         @Override
         public long nextSession(long after) {
             long next = real.nextSession(after);
             if (index != 0 && real.canManageSessions()) {
-                simulation.observers().onNextSession(node, after, next, index);
+                report(() -> simulation.observers().onNextSession(node, after, next, index));
             }
             return next;
         }
 
         @Override
         public boolean endSession(long session) {
+            beforeEffect();
             ofFirst = fold(ofFirst, session, -2);
             boolean wasOpen = real.endSession(session);
             if (wasOpen) {
                 stillListed.add(session);
-                simulation.observers().onEviction(node, session, index);
+                report(() -> simulation.observers().onEviction(node, session, index));
             }
             return wasOpen;
         }

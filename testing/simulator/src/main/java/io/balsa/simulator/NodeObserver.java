@@ -100,6 +100,13 @@ public interface NodeObserver {
      */
     default void onLookup(SimHistory history, CommandId id, Outcome outcome) {}
 
+    /**
+     * The input at that index had effects and threw, and the engine has rolled it back.
+     *
+     * @hidden Internal, not part of the API.
+     */
+    default void onRollback(Node node, long index, EngineState before, EngineState after) {}
+
     /** Term and vote were written to the journal. */
     default void onVote(Node node, long term, int votedFor, long position) {}
 

@@ -129,6 +129,10 @@ final class Observers {
         tell(node, observer -> observer.onPublish(node, topic, event, offset, length));
     }
 
+    void onRollback(Node node, long index, EngineState before, EngineState after) {
+        tell(node, observer -> observer.onRollback(node, index, before, after));
+    }
+
     void onLookup(SimHistory history, CommandId id, Outcome outcome) {
         ofNodes.forEach(observer -> observer.onLookup(history, id, outcome));
     }

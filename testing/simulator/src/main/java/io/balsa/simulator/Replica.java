@@ -9,7 +9,9 @@ import io.balsa.api.StateMachine;
 import io.balsa.api.StateSnapshot;
 import io.balsa.api.TimeReset;
 import io.balsa.api.TypeInspector;
+import io.balsa.api.UndoableState;
 import io.balsa.internal.statemachine.ResultBuffer;
+import io.balsa.internal.statemachine.Rollbacks;
 import io.balsa.internal.wire.Guards;
 import io.balsa.simulator.machine.Chance;
 import java.io.ByteArrayInputStream;
@@ -77,6 +79,8 @@ final class Replica implements StateMachine {
     private long appliedStateHash;
     private @Nullable AssertionError failure;
 
+    private final Transaction transaction = new Transaction();
+
     Replica(Simulation simulation, Node node, Supplier<StateMachine> maker) {
         this.simulation = simulation;
         this.node = node;
@@ -142,13 +146,16 @@ final class Replica implements StateMachine {
         coverage.exercised(Coverage.Feature.TIMER);
         transcript.onTimer(timer, index, clusterTimeMs);
         beginEffects(index, clusterTimeMs);
-        first.onTimer(timer, index, clusterTimeMs);
-        second.onTimer(timer, index, clusterTimeMs);
+        boolean isIdle = transaction.deliver(index, machine -> machine.onTimer(timer, index, clusterTimeMs));
         appliedStateHash = hashOf(first);
         require(hashOf(second) == appliedStateHash, "two states after the timer at", index);
         requireSameEffects(index);
         // The next command shows whether all nodes have this state.
         lastCommand = 0;
+        if (isIdle && symptom == Divergences.Symptom.RESULTS) {
+            transaction.undone = new InjectedFailure();
+        }
+        transaction.passOn();
     }
 
     @Override
@@ -206,8 +213,7 @@ final class Replica implements StateMachine {
         requireState("a " + kind);
         long before = hashOf(first);
         beginEffects(index, timeMs);
-        event.accept(first);
-        event.accept(second);
+        transaction.deliver(index, event);
         long hash = hashOf(first);
         require(hashOf(second) == hash, "two states after the " + kind + " at", index);
         requireSameEffects(index);
@@ -215,6 +221,7 @@ final class Replica implements StateMachine {
             appliedStateHash = hash;
             lastCommand = 0;
         }
+        transaction.passOn();
     }
 
     /** Only one instance sees previews, so a preview that changes a result or the state makes the two differ. */
@@ -233,13 +240,7 @@ final class Replica implements StateMachine {
         simulation.onApply(node, command);
         transcript.onCommand(command);
         beginEffects(command.index(), command.clusterTimeMs());
-        first.apply(command, result.over(writer));
-        second.apply(command, repeated.over(null));
-        // A rejection stays intact, or the node would apply the rest of its batch and differ in its state too.
-        if (!Guards.isRejection(result.bytes(), 0, result.length())
-                && (node.host().rule.onCommand(command.index()) || symptom == Divergences.Symptom.RESULTS)) {
-            writer.putByte((byte) 1);
-        }
+        applyToBoth(command, writer);
         long index = command.index();
         long hash = hashOf(first);
         lastCommand = index;
@@ -262,6 +263,100 @@ final class Replica implements StateMachine {
         }
         if (hash != 0) {
             coverage.exercised(Coverage.Feature.HASH);
+        }
+        transaction.passOn();
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void applyToBoth(Command command, ResultWriter writer) {
+        result.over(writer);
+        repeated.over(null);
+        transaction.deliver(command.index(), machine -> machine.apply(command, machine == first ? result : repeated));
+        if (transaction.undone instanceof Exception cause) {
+            result.over(null).putBytes(Rollbacks.rejection(cause));
+            repeated.over(null).putBytes(Rollbacks.rejection(cause));
+        }
+        // A rejection stays intact, or the node would apply the rest of its batch and differ in its state too.
+        if (!Guards.isRejection(result.bytes(), 0, result.length())
+                && (node.host().rule.onCommand(command.index())
+                        || (symptom == Divergences.Symptom.RESULTS && !transaction.isOpen))) {
+            writer.putByte((byte) 1);
+        }
+    }
+
+    @Override
+    public @Nullable UndoableState undoableState() {
+        return first.undoableState() instanceof UndoableState state && state.obstacle() == null ? transaction : null;
+    }
+
+    /** Rolls each instance back by itself, and has the engine undo the effects once they are compared. */
+    private final class Transaction implements UndoableState {
+        boolean isOpen;
+
+        /** The expected exception of the present input; null for none. */
+        @Nullable
+        Exception undone;
+
+        /** @return whether that was a transaction that succeeded, and changed nothing */
+        boolean deliver(long index, Consumer<StateMachine> input) {
+            if (!isOpen) {
+                input.accept(first);
+                input.accept(second);
+                return false;
+            }
+            EchoedEffects effects = Objects.requireNonNull(echoed);
+            long before = hashOf(first);
+            effects.holdReports();
+            undone = attempt(first, input);
+            require(
+                    (undone == null) == (attempt(second, input) == null),
+                    "an exception in one instance only at",
+                    index);
+            boolean isUnchanged = hashOf(first) == before;
+            require(undone == null || isUnchanged, "another state than before the rollback at", index);
+            return !effects.endHolding(undone == null) && undone == null && isUnchanged;
+        }
+
+        private @Nullable Exception attempt(StateMachine machine, Consumer<StateMachine> input) {
+            UndoableState state = Objects.requireNonNull(machine.undoableState());
+            Object before = state.begin();
+            try {
+                input.accept(machine);
+                return null;
+            } catch (Exception e) {
+                if (!simulation.expects(e) || !state.rollBack(before, e)) {
+                    throw e;
+                }
+                return e;
+            } finally {
+                state.end();
+            }
+        }
+
+        void passOn() {
+            if (undone != null) {
+                LangUtil.rethrowUnchecked(undone);
+            }
+        }
+
+        @Override
+        public Object begin() {
+            isOpen = true;
+            return this;
+        }
+
+        @Override
+        public boolean rollBack(Object before, Exception cause) {
+            if (cause.equals(undone)) {
+                Objects.requireNonNull(echoed).reportRollback();
+            }
+            return cause.equals(undone);
+        }
+
+        @Override
+        public void end() {
+            isOpen = false;
+            undone = null;
         }
     }
 

@@ -117,6 +117,7 @@ public final class Simulation implements AutoCloseable {
 
     private long lastOperationId;
     private boolean hasSessions;
+    private Class<? extends Exception> expected = InjectedFailure.class;
     private boolean isClosed;
 
     /** Three healthy nodes that replicate {@link Registers}; all of them start now. */
@@ -185,6 +186,18 @@ public final class Simulation implements AutoCloseable {
      */
     public void useSessions() {
         hasSessions = true;
+    }
+
+    /**
+     * From now on, a typed state machine that throws an exception of that type is rolled back as in production, and a command is then rejected.
+     * Any other exception still fails the test.
+     */
+    public void expectRollbacks(Class<? extends Exception> type) {
+        expected = type;
+    }
+
+    boolean expects(Exception thrown) {
+        return thrown instanceof InjectedFailure || expected.isInstance(thrown);
     }
 
     boolean hasSessions() {

@@ -118,11 +118,18 @@ class RollbackProcessesTest {
         }
         load.close();
 
-        List<String> expected = expectedEvents(load.outcomes);
-        long rejected = load.outcomes.stream()
+        assertShowsOnlyWhatSucceeded(client, load.outcomes, messages, ask(cluster, leader % 3 + 1, "rollbacks"));
+    }
+
+    /** @param rollbacks as counted by a member that has applied the whole log since its start */
+    private static void assertShowsOnlyWhatSucceeded(
+            RaftClient client, List<TypedOutcome<String>> outcomes, List<String> messages, long rollbacks)
+            throws IOException {
+        List<String> expected = expectedEvents(outcomes);
+        long rejected = outcomes.stream()
                 .filter(TypedOutcome.Rejected.class::isInstance)
                 .count();
-        assertThat(ask(cluster, leader % 3 + 1, "rollbacks")).isEqualTo(rejected);
+        assertThat(rollbacks).isEqualTo(rejected);
         assertThat(messages).isNotEmpty().isSubsetOf(expected);
         List<String> events = read(client, expected.size());
         assertThat(events.stream().sorted())
@@ -131,8 +138,7 @@ class RollbackProcessesTest {
                         .client(client)
                         .queryAndWait("", PATIENCE)
                         .result())
-                .isEqualTo(
-                        "%d holds, %d rows, %2$d notes", load.outcomes.size() / ROUND * (ROUND - 3), expected.size());
+                .isEqualTo("%d holds, %d rows, %2$d notes", outcomes.size() / ROUND * (ROUND - 3), expected.size());
         assertReplays(client, events, rejected);
     }
 

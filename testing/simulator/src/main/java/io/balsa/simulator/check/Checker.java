@@ -2,6 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
 import io.balsa.api.StateMachine.SessionEnd;
+import io.balsa.simulator.EngineState;
 import io.balsa.simulator.Hearer;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.frame.SentFrame;
@@ -75,6 +76,9 @@ abstract class Checker {
 
     /** The state machine hears that a session opens, or why it ends. */
     void onSessionEvent(NodeView node, long session, @Nullable SessionEnd end, long index) {}
+
+    /** The input at that index had effects and threw, and the engine has rolled it back. */
+    void onRollback(NodeView node, long index, EngineState before, EngineState after) {}
 
     // After a turn, in this order.
 

@@ -2,6 +2,7 @@ package io.balsa.simulator.check;
 
 import io.balsa.api.Command;
 import io.balsa.api.StateMachine.SessionEnd;
+import io.balsa.simulator.EngineState;
 import io.balsa.simulator.Hearer;
 import io.balsa.simulator.Node;
 import io.balsa.simulator.NodeObserver;
@@ -88,7 +89,8 @@ public final class Checkers implements StepObserver, NodeObserver {
             StandbyTruth::new,
             ChangedReplayStops::new,
             CursorsKept::new,
-            LossesReported::new);
+            LossesReported::new,
+            RollbacksUndone::new);
 
     private final ClusterView cluster;
     private final HistoryCheckers ofHistories;
@@ -316,6 +318,12 @@ public final class Checkers implements StepObserver, NodeObserver {
     @Override
     public void onSessionEvent(Node node, long session, @Nullable SessionEnd end, long index) {
         lasting.forEach(checker -> checker.onSessionEvent(cluster.node(node.id()), session, end, index));
+    }
+
+    /** @hidden Internal, not part of the API. */
+    @Override
+    public void onRollback(Node node, long index, EngineState before, EngineState after) {
+        lasting.forEach(checker -> checker.onRollback(cluster.node(node.id()), index, before, after));
     }
 
     @Override

@@ -83,7 +83,8 @@ public final class Generators {
             exclusive("stuck-readers", 0.015, StuckReaders::draw),
             of("events", 0.12, EventTrouble::draw),
             of("message-bursts", 0.3, MessageTrouble::draw),
-            of("restored-feed", 0.08, FeatureChoice::withRestoredFeed));
+            of("restored-feed", 0.08, FeatureChoice::withRestoredFeed),
+            of("rollbacks", 0.08, RollbackTrouble::draw));
 
     private static final int ONLY_SNAPSHOT_BYTES = 8_192;
 

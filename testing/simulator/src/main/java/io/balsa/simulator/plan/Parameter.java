@@ -151,7 +151,9 @@ public enum Parameter {
     /** Some commands send up to so many more messages to their own session. Needs messages. */
     MESSAGE_BURST(0, 0, 400),
     /** {@code balsa.sessions.max-total-message-bytes}; 0 for the default. */
-    MESSAGE_BYTES(0, 1 << 16, 1 << 18);
+    MESSAGE_BYTES(0, 1 << 16, 1 << 18),
+    /** 1: the commands of {@link #REJECTED_PERCENT}, and some timers and session events, have effects and then throw. Needs sessions. */
+    ROLLBACKS(0, 0, 1);
 
     /** The value of {@link #PROVISIONING} that has a generator of its own. */
     public static final int EMPTY_MAJORITY = 5;
@@ -180,6 +182,7 @@ public enum Parameter {
         APART.add(MESSAGES);
         APART.add(MESSAGE_BURST);
         APART.add(MESSAGE_BYTES);
+        APART.add(ROLLBACKS);
         APART.add(SESSION_MS);
         APART.add(CLOCK_SKEW_MS);
         APART.add(BOOTSTRAP_WAIT_TIMES);

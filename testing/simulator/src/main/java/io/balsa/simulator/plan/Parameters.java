@@ -241,9 +241,10 @@ public final class Parameters {
         StateMachine machine = topics == 0
                 ? plainStateMachine()
                 : new Publisher(plainStateMachine(), topics, get(Parameter.SWEEP_EVENTS));
-        return discards || pauses || isLong || get(Parameter.RESULT_BYTES) != 0
+        StateMachine sized = discards || pauses || isLong || get(Parameter.RESULT_BYTES) != 0
                 ? new LargeState(machine, discards, pauses, isLong)
                 : machine;
+        return get(Parameter.ROLLBACKS) == 0 ? sized : new Thrower(sized);
     }
 
     private StateMachine plainStateMachine() {

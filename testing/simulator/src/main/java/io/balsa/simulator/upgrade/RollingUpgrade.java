@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a simulated cluster from one release of a state machine to the next, member by member, under load and with faults. Immutable; each
@@ -25,10 +26,16 @@ public final class RollingUpgrade {
     private final List<Release> releases;
     private final SimulationOptions options;
     private final boolean isOnHosts;
+    private final @Nullable Class<? extends Exception> expected;
 
     record Release(Supplier<StateMachine> machine, Workload<?, ?> workload, boolean isRolledBack) {}
 
-    private RollingUpgrade(List<Release> releases, SimulationOptions options, boolean isOnHosts) {
+    private RollingUpgrade(
+            List<Release> releases,
+            SimulationOptions options,
+            boolean isOnHosts,
+            @Nullable Class<? extends Exception> expected) {
+        this.expected = expected;
         this.releases = releases;
         this.options = options;
         this.isOnHosts = isOnHosts;
@@ -40,12 +47,12 @@ public final class RollingUpgrade {
      * @param commands makes a command from a pseudo-random number that is not negative. Cover every kind: only what is sent is tested
      */
     public static RollingUpgrade from(Supplier<? extends StateMachine> release, IntFunction<byte[]> commands) {
-        return new RollingUpgrade(List.of(), SimulationOptions.of(3), false).to(release, commands);
+        return new RollingUpgrade(List.of(), SimulationOptions.of(3), false, null).to(release, commands);
     }
 
     /** As {@link #from(Supplier, IntFunction)}, with clients that can use earlier results and send queries. */
     public static RollingUpgrade from(Supplier<? extends StateMachine> release, Workload<?, ?> workload) {
-        return new RollingUpgrade(List.of(), SimulationOptions.of(3), false).to(release, workload);
+        return new RollingUpgrade(List.of(), SimulationOptions.of(3), false, null).to(release, workload);
     }
 
     /** Adds the next release. */
@@ -73,12 +80,20 @@ public final class RollingUpgrade {
 
     private RollingUpgrade with(int kept, Release release) {
         return new RollingUpgrade(
-                Stream.concat(releases.stream().limit(kept), Stream.of(release)).toList(), options, isOnHosts);
+                Stream.concat(releases.stream().limit(kept), Stream.of(release)).toList(),
+                options,
+                isOnHosts,
+                expected);
     }
 
     /** Runs the state machine as a group on hosts. */
     public RollingUpgrade onHosts() {
-        return new RollingUpgrade(releases, options, true);
+        return new RollingUpgrade(releases, options, true, expected);
+    }
+
+    /** As {@link Simulation#expectRollbacks}, to test the release that fixes such an exception. */
+    public RollingUpgrade expectRollbacks(Class<? extends Exception> type) {
+        return new RollingUpgrade(releases, options, isOnHosts, type);
     }
 
     /**
@@ -91,7 +106,7 @@ public final class RollingUpgrade {
             throw new IllegalArgumentException(
                     "a rolling upgrade needs options that are not bare, with at least three voters");
         }
-        return new RollingUpgrade(releases, other, isOnHosts);
+        return new RollingUpgrade(releases, other, isOnHosts, expected);
     }
 
     /**
@@ -112,6 +127,9 @@ public final class RollingUpgrade {
         requireUpgrade();
         SimulationOptions first = options.stateMachine(releases.getFirst().machine());
         try (Simulation simulation = isOnHosts ? SingleGroup.start(seed, first) : new Simulation(seed, first)) {
+            if (expected != null) {
+                simulation.expectRollbacks(expected);
+            }
             return new Rollout(simulation, releases).run();
         }
     }

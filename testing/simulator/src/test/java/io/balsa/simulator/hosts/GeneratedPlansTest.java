@@ -30,7 +30,8 @@ class GeneratedPlansTest {
         "mistaken-recovery, OneHistoryServes",
         "long-replay, MajorityServes",
         "slow-disks, MajorityServes",
-        "conditions, LeadSettles"
+        "conditions, LeadSettles",
+        "rollbacks, RollbacksUndone"
     })
     void onNodes(String generator, String checker) {
         assertReached(checker, 4 * EFFORT, seed -> Run.of(Generators.drawOnly(generator, seed)));
@@ -41,7 +42,8 @@ class GeneratedPlansTest {
         "recovery, SurvivorTruth",
         "long-replay, MajorityServes",
         "slow-disks, MajorityServes",
-        "conditions, LeadSettles"
+        "conditions, LeadSettles",
+        "rollbacks, RollbacksUndone"
     })
     void onHosts(String generator, String checker) {
         assertReached(checker, 2 * EFFORT, seed -> PlanOnHosts.of(Generators.drawOnly(generator, seed)));
