@@ -1,18 +1,11 @@
 package io.balsa.visualizer.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,45 +13,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A link shows what its sender saw. */
 @Tag("thorough")
-class PageLinkTest extends PageFixture {
+class PageLinkTest extends LinkFixture {
     private static final int RUNS = 50;
     private static final int EXTENSIONS = 3;
-    private static final Pattern BROKEN = Pattern.compile("node (\\d+) broke at");
-
-    /** These tests read the document, and painting it would take most of their time. */
-    @BeforeEach
-    void paintLittle() {
-        browser.resize(Map.of("width", 1300, "height", 60, "deviceScaleFactor", 1, "mobile", false));
-    }
-
-    private static void click(String button) {
-        browser.run("document.querySelector('" + button + "').click()");
-    }
-
-    /** Everything that the page shows of a moment, a line for each part. */
-    private static List<String> view() {
-        return String.valueOf(browser.run("""
-            const all = (selector, read) => [...document.querySelectorAll(selector)].map(read);
-            return [
-              ...all('#now, #error, #caption:not([hidden]) :is(p, span), ol li, #logs th', part => part.textContent),
-              ...all('#logs td', cell => cell.className + (cell.firstChild.hidden ? '' : cell.firstChild.ariaLabel)),
-              ...all('.node, .link, #marks line', part => part.outerHTML),
-              ...all('.message', part => part.outerHTML).sort(),
-              document.querySelector('#text').value,
-            ].join('\\n')\
-            """)).lines().toList();
-    }
 
     private static List<String> viewAt(double seconds) {
         seek(seconds);
         return view();
-    }
-
-    private static void assertThatTheLinkShowsTheSame() {
-        List<String> seen = view();
-        browser.reload();
-        awaitRun();
-        assertThat(view()).containsExactlyElementsOf(seen);
     }
 
     static IntStream seeds() {
@@ -99,31 +60,6 @@ class PageLinkTest extends PageFixture {
         assertThat(browser.text("#error")).isEmpty();
         assertThatTheLinkShowsTheSame();
         assertThat(seams.stream().map(PageLinkTest::viewAt)).containsExactlyElementsOf(seen);
-    }
-
-    private void openMistake(String name, String run) {
-        browser.goTo(home() + "#event=0&mistake=" + name + "&run=" + URLEncoder.encode(run, StandardCharsets.UTF_8));
-        awaitRun();
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.balsa.visualizer.web.MistakesTest#listed")
-    void theLinkAtTheFailureOfAMistakeShowsTheFailure(String name, String run) {
-        openMistake(name, run);
-        assertThat(browser.address()).as(browser.text("#error")).contains("mistake=" + name);
-        // MistakesTest judges such a plan.
-        assumeFalse(
-                isTrue("document.querySelector('#to-end').hidden"),
-                "The plan of " + name + " is stale. To renew it: ./balsa mutants " + name);
-        click("#to-end");
-        assertThatTheLinkShowsTheSame();
-        assertThat(browser.text("#error")).isNotEmpty();
-        assertThat(browser.text("#story li:last-child")).isEqualTo(browser.text("#now") + "the run fails in this step");
-        Matcher broken = BROKEN.matcher(browser.text("#error"));
-        if (broken.find() && !run.contains("provisioning=1")) {
-            assertThat(browser.text(".node[aria-label^=\"Node " + broken.group(1) + ",\"]"))
-                    .contains("down");
-        }
     }
 
     /** In a scenario, the checkers see each step before the page's recorder does. */
