@@ -31,8 +31,6 @@ final class Export<E> {
     private static final long HEARTBEAT_NS = SECONDS.toNanos(1);
     private static final long TAKEOVER_NS = SECONDS.toNanos(5);
     private static final int MAX_EVENTS_PER_TRANSACTION = 8192;
-    /** A whole batch has to fit into the timeout. */
-    private static final int MAX_EVENTS_PER_BATCH = 1024;
 
     final CountDownLatch stop = new CountDownLatch(1);
     volatile long progressNs = System.nanoTime();
@@ -63,6 +61,9 @@ final class Export<E> {
     }
 
     void run() throws Exception {
+        // Creates a missing cursor, which holds the events while the database is away. Without a poll it takes none
+        // over.
+        settings.cluster().tail(settings.name()).close();
         try (Connection connection = settings.database().call();
                 var table = new CheckpointTable(connection, settings.name(), settings.holder(), settings.timeout())) {
             while (awaitTurn(table) instanceof Row row) {
@@ -133,6 +134,8 @@ final class Export<E> {
         private final CheckpointTable table;
         private final Checkpoint start;
         private Row row;
+        /** Events per transaction. It grows only while they take a fraction of the timeout, so that a slow table works off a backlog. */
+        private int size = 1;
 
         Turn(Connection connection, CheckpointTable table, Row row) {
             this.connection = connection;
@@ -143,7 +146,8 @@ final class Export<E> {
 
         void run() throws Exception {
             try (CommandFeed feed = settings.cluster().tail(settings.name(), start)) {
-                feed.leaderTimeout(settings.timeout());
+                // Ends the heartbeats of an exporter that has been cut off from the cluster.
+                feed.leaderTimeout(Duration.ofNanos(2 * TAKEOVER_NS));
                 follow(feed.topics(settings.topics().toArray(String[]::new)));
             } catch (CursorLostException e) {
                 if (row.equals(table.read())) {
@@ -169,7 +173,8 @@ final class Export<E> {
                     // The feed stays before an undecodable event, so the next poll throws again.
                 }
                 Checkpoint reached = feed.checkpoint();
-                // Opening the cursor adds an entry. So a feed that has not moved is cut off, and must not keep the row.
+                // Opening the cursor adds an entry. So a feed that has not moved is still cut off, and must not keep
+                // the row.
                 boolean isBeat = System.nanoTime() - beatNs >= HEARTBEAT_NS
                         && reached.index() > start.index()
                         && reached.term() > 0;
@@ -195,10 +200,10 @@ final class Export<E> {
 
         /** A JDBC batch does not say which event has failed, so this halves the transaction until it knows. @return false if the turn is over */
         private boolean store(List<Polled<E>> events, Checkpoint reached) throws Exception {
-            int size = MAX_EVENTS_PER_TRANSACTION;
             List<Polled<E>> rest = events;
             while (goesOn() && table.lock(row)) {
                 List<Polled<E>> part = rest.subList(0, Math.min(size, rest.size()));
+                long beganNs = System.nanoTime();
                 boolean isLast = part.size() == rest.size();
                 try {
                     inTransaction(this::handle, part);
@@ -212,26 +217,25 @@ final class Export<E> {
                     continue;
                 }
                 onHealthy.run();
+                if (part.size() == size
+                        && System.nanoTime() - beganNs < settings.timeout().toNanos() / 8) {
+                    size = Math.min(2 * size, MAX_EVENTS_PER_TRANSACTION);
+                }
                 if (isLast) {
                     return true;
                 }
                 rest = rest.subList(part.size(), rest.size());
-                size = Math.min(2 * size, MAX_EVENTS_PER_TRANSACTION);
             }
             return false;
         }
 
         private void handle(Transaction transaction, List<Polled<E>> events) throws Exception {
-            int count = 0;
             for (Polled<E> each : events) {
                 if (!goesOn()) {
                     throw new InterruptedException("the exporter is stopping");
                 }
                 transaction.moveTo(each.origin());
                 settings.handler().handle(transaction, each.event());
-                if (++count % MAX_EVENTS_PER_BATCH == 0) {
-                    transaction.flush();
-                }
             }
         }
 

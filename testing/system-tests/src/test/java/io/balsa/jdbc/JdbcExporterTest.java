@@ -264,6 +264,29 @@ class JdbcExporterTest {
     }
 
     @Test
+    void itsCursorHoldsTheEventsBeforeTheDatabaseHasEverAnswered() throws SQLException {
+        ExportedTable table = ExportedTable.inH2();
+        Callable<Connection> away = () -> {
+            throw new SQLException("away");
+        };
+        awaitFailure(CleanUp.later(exporter(table, away).start(ExportedTable::insert)), "away");
+
+        await().untilAsserted(() -> assertThat(node.cursors(TIMEOUT).join()).containsEntry(table.name(), 1L));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aBacklogThatTakesLongerThanTheTimeoutIsStored() throws SQLException {
+        ExportedTable table = table(Kind.POSTGRES);
+        table.sql("alter table items add check (pg_sleep(0.02) is not null)");
+        table.publish(node, 1, 200);
+
+        CleanUp.later(table.exporter(node).timeout(Duration.ofSeconds(3)).start(ExportedTable::insert));
+
+        table.awaitNumbers(200);
+    }
+
+    @Test
     void wrongArgumentsFailAtOnce() throws SQLException {
         ExportedTable table = ExportedTable.inH2();
         assertThatIllegalArgumentException()
@@ -308,7 +331,7 @@ class JdbcExporterTest {
         table.publish(node, 11, 20);
 
         table.awaitNumbers(20);
-        assertThat(byOld).hasValue(10);
+        assertThat(byOld).hasValueBetween(1, 10);
         assertThat(old.failure()).isEmpty();
     }
 

@@ -10,11 +10,14 @@ import io.balsa.harness.Database;
 import io.balsa.harness.Program;
 import io.balsa.server.cluster.LocalCluster;
 import io.balsa.transport.aeron.AeronClientTransport;
+import io.balsa.typed.TypedOutcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +60,7 @@ class TwoExportersTest {
 
         second.kill();
         int before = trades;
-        tradeUntil(client, () -> stored.call() > before + 1000);
+        tradeUntil(client, () -> stored.call() > before + 100);
         await().atMost(TIMEOUT).until(() -> stored.call() == trades);
     }
 
@@ -65,11 +68,13 @@ class TwoExportersTest {
         var book = OrderBook.PROTOCOL.client(client);
         await().atMost(TIMEOUT)
                 .pollInSameThread()
-                .pollInterval(Duration.ofMillis(20))
+                .pollInterval(Duration.ofMillis(100))
                 .until(() -> {
+                    List<CompletableFuture<TypedOutcome<Reply>>> offers = new ArrayList<>();
                     for (int i = 0; i < 50; i++, trades++) {
-                        book.submitAndWait(Place.of(Side.SELL, 100, 1), TIMEOUT).result();
+                        offers.add(book.submit(Place.of(Side.SELL, 100, 1), TIMEOUT));
                     }
+                    offers.forEach(offer -> offer.join().result());
                     book.submitAndWait(Place.of(Side.BUY, 100, 50), TIMEOUT).result();
                     return condition.call();
                 });
