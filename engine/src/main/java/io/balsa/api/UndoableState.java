@@ -25,4 +25,7 @@ public interface UndoableState {
 
     /** Follows each {@link #begin}, whatever has happened since. */
     void end();
+
+    /** The state is discarded or replaced, so nothing may keep a part of it in memory. */
+    default void release() {}
 }

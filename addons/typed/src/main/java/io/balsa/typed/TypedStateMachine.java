@@ -446,9 +446,6 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
             if (previewed != null) {
                 previewed.clear();
             }
-            if (undo.log != null) {
-                undo.log.forgetTables();
-            }
             keeper.onStateChanged();
         };
     }
@@ -456,8 +453,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
     /** Outside its tables the state is immutable, so the earlier value of the field is the earlier state. */
     private final class Undo implements UndoableState {
         /** Null until the first transaction. */
-        @Nullable
-        UndoLog log;
+        private @Nullable UndoLog log;
 
         @Override
         public @Nullable String obstacle() {
@@ -486,6 +482,13 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         public void end() {
             if (log != null) {
                 log.end();
+            }
+        }
+
+        @Override
+        public void release() {
+            if (log != null) {
+                log.forgetTables();
             }
         }
     }

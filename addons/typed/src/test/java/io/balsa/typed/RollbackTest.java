@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.api.Identity;
 import io.balsa.api.StateMachine;
+import io.balsa.internal.statemachine.Service;
 import io.balsa.node.StateMachineException;
 import io.balsa.simulator.Operation;
 import io.balsa.simulator.Simulation;
@@ -19,6 +20,8 @@ import io.balsa.typed.Cards.Remind;
 import io.balsa.typed.Cards.Request;
 import io.balsa.typed.Cards.Reverse;
 import io.balsa.typed.Scripted.Format;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,6 +195,30 @@ class RollbackTest {
         assertThatThrownBy(() -> upgrade.to(Cards.FixedWithoutVersion::new).run(1))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("versionInForce()");
+    }
+
+    /** Otherwise a state above half the heap has no room for the snapshot that replaces it. */
+    @Test
+    void aDiscardedStateIsFreed() {
+        Cards machine = new Cards() {
+            @Override
+            public void discardState() {
+                state = new Cards.State(new Table<>(), new Table<>(), 0);
+            }
+        };
+        Service service = Service.of(machine);
+        machine.undoableState().begin();
+        machine.state.journal().put("row " + System.identityHashCode(machine), 1L);
+        machine.undoableState().end();
+        WeakReference<String> key = new WeakReference<>(machine.state.journal().firstKey());
+
+        service.discardState();
+
+        for (int attempt = 0; attempt < 10 && key.get() != null; attempt++) {
+            System.gc();
+        }
+        assertThat(key.get()).isNull();
+        Reference.reachabilityFence(service);
     }
 
     sealed interface Phase {}

@@ -318,6 +318,12 @@ public final class Service {
         }
     }
 
+    private void releaseUndoable() {
+        if (undoable != null) {
+            undoable.release();
+        }
+    }
+
     /** Undoes the effects of the open transaction so far, for a state machine that runs its input again. */
     public void undoEffects() {
         effects.rollBack();
@@ -843,6 +849,7 @@ public final class Service {
         isDiscarded = true;
         sessions.clearResults();
         timers.clear();
+        releaseUndoable();
         if (!keepsOwnState) {
             stateMachine.discardState();
         }
@@ -872,6 +879,7 @@ public final class Service {
         }
         return () -> {
             state.run();
+            releaseUndoable();
             restoredSchemas.run();
             isDiscarded = false;
             remaining = 0;

@@ -54,7 +54,7 @@ class RollbackProcessesTest {
         private volatile boolean isClosed;
 
         Load(TypedClient<Request, String, String> cards) {
-            thread = Thread.ofPlatform().start(() -> {
+            thread = Thread.ofPlatform().daemon().start(() -> {
                 while (!isClosed) {
                     List<CompletableFuture<TypedOutcome<String>>> round = LongStream.range(0, ROUND)
                             .mapToObj(i -> cards.submit(command(outcomes.size() + i), PATIENCE))
@@ -79,10 +79,15 @@ class RollbackProcessesTest {
             return outcomes.get(count - 2) instanceof TypedOutcome.Applied<String> applied ? applied.index() : 0;
         }
 
-        @Override
-        public void close() throws InterruptedException {
-            isClosed = true;
+        void finish() throws InterruptedException {
+            close();
             thread.join();
+        }
+
+        /** Does not wait, because after a failure the calls may never be answered. */
+        @Override
+        public void close() {
+            isClosed = true;
         }
     }
 
@@ -116,7 +121,7 @@ class RollbackProcessesTest {
             until(() -> ask(cluster, id, "checked") >= lastIndex);
             assertThat(ask(cluster, id, "divergence")).isZero();
         }
-        load.close();
+        load.finish();
 
         assertShowsOnlyWhatSucceeded(client, load.outcomes, messages, ask(cluster, leader % 3 + 1, "rollbacks"));
     }

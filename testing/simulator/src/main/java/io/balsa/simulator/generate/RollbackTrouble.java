@@ -14,6 +14,9 @@ import java.util.List;
 final class RollbackTrouble {
     private static final int CHECK_MS = 1_000;
 
+    /** Every replica does the same, so more of them only take time. */
+    private static final int MOST_NODES = 5;
+
     private RollbackTrouble() {}
 
     /** Not in a plan that demands a certain speed, or whose slow state machine makes the leader divide the timers of one deadline. */
@@ -21,6 +24,8 @@ final class RollbackTrouble {
         Parameters parameters = drawn.parameters();
         List<Action> actions = drawn.actions().stream().map(Plan.Timed::action).toList();
         if (parameters.get(Parameter.SESSIONS) == 0
+                || parameters.get(Parameter.NODES) > MOST_NODES
+                || parameters.get(Parameter.LEARNERS) > 0
                 || parameters.hasDefaultLimits()
                 || actions.stream().anyMatch(RollbackTrouble::isAboutSpeed)) {
             return drawn;
