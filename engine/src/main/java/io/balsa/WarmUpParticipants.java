@@ -2,6 +2,7 @@ package io.balsa;
 
 import io.balsa.api.Member;
 import io.balsa.api.StateMachine;
+import io.balsa.api.UndoableState;
 import io.balsa.config.BalsaConfig;
 import io.balsa.config.ClusterConfig;
 import io.balsa.config.LoopConfig;
@@ -112,6 +113,10 @@ final class WarmUpParticipants implements Participant.Factory {
         StateMachine machine = warmUp.stateMachines.get();
         if (machine == null || machine == real || machine == previous) {
             throw new WarmUpRun.SharedStateMachineException();
+        }
+        if (machine.undoableState() instanceof UndoableState state) {
+            // Otherwise samples that throw would warm up only the rollback, and nobody would be warned.
+            state.stopAtExceptions();
         }
         previous = machine;
         return machine;

@@ -176,7 +176,7 @@ public interface StateMachine {
     }
 
     /**
-     * Null if an exception stops the replica. Called once, after {@link #attach}.
+     * Null if an exception stops the replica. Returns the same object each time.
      *
      * @hidden Internal, not part of the API.
      */

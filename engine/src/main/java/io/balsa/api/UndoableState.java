@@ -28,4 +28,7 @@ public interface UndoableState {
 
     /** The state is discarded or replaced, so nothing may keep a part of it in memory. */
     default void release() {}
+
+    /** From now on {@link #rollBack} returns false. */
+    default void stopAtExceptions() {}
 }

@@ -455,6 +455,8 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         /** Null until the first transaction. */
         private @Nullable UndoLog log;
 
+        private boolean stopsAtExceptions;
+
         @Override
         public @Nullable String obstacle() {
             return keeper.obstacleToUndo();
@@ -475,7 +477,7 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
         @SuppressWarnings("unchecked")
         public boolean rollBack(Object before, Exception cause) {
             state = (S) before;
-            return log != null && log.rollBack();
+            return log != null && log.rollBack() && !stopsAtExceptions;
         }
 
         @Override
@@ -483,6 +485,11 @@ public abstract class TypedStateMachine<C, Q, R, S> implements StateMachine {
             if (log != null) {
                 log.end();
             }
+        }
+
+        @Override
+        public void stopAtExceptions() {
+            stopsAtExceptions = true;
         }
 
         @Override
