@@ -107,10 +107,10 @@ public final class ChronicleJournal {
     }
 
     static RecordJournal open(NodeIdentity identity, JournalConfig config, boolean isRepaired) {
-        preload();
         NewDirectory.requireNoneBegun(config.directory());
         ChronicleRecordStore store = ChronicleRecordStore.open(config, identity.nodeId());
         try {
+            preload();
             return new RecordJournal(
                     store,
                     identity,

@@ -36,6 +36,10 @@ public final class Completer implements Completions.Consumer {
 
     private static final Executor PLATFORM = WaitingThreads.named("balsa-completer", Integer.MAX_VALUE);
 
+    static {
+        CallerThreads.startTimer();
+    }
+
     private final Completions completions;
     private final Executor threads;
     private final int maxSpares;

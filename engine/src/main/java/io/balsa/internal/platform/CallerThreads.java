@@ -18,6 +18,18 @@ public final class CallerThreads {
 
     private CallerThreads() {}
 
+    /** The JDK's timer thread keeps the context class loader of the thread that first needs it, which must not be that of a deployment. */
+    public static void startTimer() {
+        Thread thread = Thread.currentThread();
+        ClassLoader context = thread.getContextClassLoader();
+        thread.setContextClassLoader(ClassLoader.getSystemClassLoader());
+        try {
+            new CompletableFuture<>().orTimeout(1, TimeUnit.DAYS).complete(null);
+        } finally {
+            thread.setContextClassLoader(context);
+        }
+    }
+
     /** Runs the task once, on whichever thread begins first. It costs a timer, so it is for rare calls. */
     public static void start(Runnable task) {
         AtomicBoolean hasBegun = new AtomicBoolean();

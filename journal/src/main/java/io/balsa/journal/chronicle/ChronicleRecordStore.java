@@ -109,7 +109,9 @@ public final class ChronicleRecordStore implements RecordStore {
                         DiskReserve.LOG_FILE,
                         DiskReserve.SNAPSHOT_FILE);
             }
-            return new ChronicleRecordStore(config, new Syncs(forceFile), lock, nodeId);
+            ChronicleRecordStore store = new ChronicleRecordStore(config, new Syncs(forceFile), lock, nodeId);
+            ChronicleQueues.addUser();
+            return store;
         } catch (IOException | RuntimeException failure) {
             lock.close();
             throw new JournalException(
@@ -525,6 +527,8 @@ public final class ChronicleRecordStore implements RecordStore {
             closeFiles();
         } catch (IOException | RuntimeException failure) {
             LOG.log(System.Logger.Level.WARNING, "closing " + config.directory() + ": " + FileErrors.describe(failure));
+        } finally {
+            ChronicleQueues.removeUser();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.binary;
 
+import io.balsa.typed.internal.model.ClassCache;
 import io.balsa.typed.internal.schema.Definition;
 import io.balsa.typed.internal.state.Part;
 import io.balsa.typed.internal.state.PartReader;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a binary state piece by piece. */
 public final class BinaryPartReader implements PartReader {
     /** By the class of the state, so that later snapshots find the coders compiled. */
-    private static final ClassValue<Map<Part, Coder>> CODERS = new ClassValue<>() {
+    private static final ClassValue<Map<Part, Coder>> CODERS = new ClassCache<>() {
         @Override
         protected Map<Part, Coder> computeValue(Class<?> type) {
             return new ConcurrentHashMap<>();

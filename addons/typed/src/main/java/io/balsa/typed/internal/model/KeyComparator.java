@@ -16,7 +16,7 @@ public enum KeyComparator implements Comparator<Object> {
             Records.method(MethodHandles.lookup(), "compareNumbers", int.class, long.class, long.class);
     private static final MethodHandle OBJECTS =
             Records.method(MethodHandles.lookup(), "compareNullable", int.class, Object.class, Object.class);
-    private static final ClassValue<Comparator<Object>> RECORDS = new ClassValue<>() {
+    private static final ClassValue<Comparator<Object>> RECORDS = new ClassCache<>() {
         @Override
         protected Comparator<Object> computeValue(Class<?> type) {
             MethodHandle[] components = Arrays.stream(type.getRecordComponents())

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.state;
 
+import io.balsa.typed.internal.model.ClassCache;
 import io.balsa.typed.internal.model.Container;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -23,7 +24,7 @@ final class CollectionClasses {
     private static final Pattern VIEW = Pattern.compile(
             "java\\.util\\.(Arrays\\$ArrayList|.*SubList|ReverseOrder(List|Deque)View.*|Collections\\$(Synchronized|Checked).*)");
     private static final @Nullable VarHandle ACCESS_ORDER = findAccessOrder();
-    private static final ClassValue<Category> CATEGORIES = new ClassValue<>() {
+    private static final ClassValue<Category> CATEGORIES = new ClassCache<>() {
         @Override
         protected Category computeValue(Class<?> type) {
             return categorize(type);

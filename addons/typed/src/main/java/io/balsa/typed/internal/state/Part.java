@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.state;
 
+import io.balsa.typed.internal.model.ClassCache;
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.DeclaredType;
 import io.balsa.typed.internal.model.DefaultValue;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * collection, or the alternating keys and values of a map. Immutable once {@link #of} returns.
  */
 public final class Part {
-    private static final ClassValue<Part> ROOTS = new ClassValue<>() {
+    private static final ClassValue<Part> ROOTS = new ClassCache<>() {
         @Override
         protected Part computeValue(Class<?> type) {
             Part root = create(DeclaredType.of(type), type.getSimpleName(), new HashMap<>());

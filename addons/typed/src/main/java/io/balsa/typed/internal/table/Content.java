@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.table;
 
+import io.balsa.typed.internal.model.ClassCache;
 import io.balsa.typed.internal.model.ClassFiles;
 import io.balsa.typed.internal.model.Records;
 import java.lang.invoke.MethodHandle;
@@ -28,7 +29,7 @@ record Content(@Nullable Object value) {
         }
     };
 
-    private static final ClassValue<Equals> EQUALS = new ClassValue<>() {
+    private static final ClassValue<Equals> EQUALS = new ClassCache<>() {
         @Override
         protected Equals computeValue(Class<?> type) {
             try {

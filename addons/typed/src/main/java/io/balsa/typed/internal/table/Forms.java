@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.table;
 
+import io.balsa.typed.internal.model.ClassCache;
 import io.balsa.typed.internal.model.Container;
 import io.balsa.typed.internal.model.ScalarHash;
 import io.balsa.typed.internal.schema.Scalar;
@@ -30,7 +31,7 @@ public final class Forms {
     static final Forms NONE = new Forms(
             new Class<?>[FIRST_CLASS], new Form[] {OPAQUE, OPAQUE, OPAQUE, new ListForm(), new OptionalForm()});
 
-    private static final ClassValue<Form> BY_CLASS = new ClassValue<>() {
+    private static final ClassValue<Form> BY_CLASS = new ClassCache<>() {
         @Override
         protected Form computeValue(Class<?> type) {
             if (Scalar.of(type) instanceof Scalar scalar) {

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.table;
 
+import io.balsa.typed.internal.model.ClassCache;
 import io.balsa.typed.internal.model.KeyComparator;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,7 @@ final class Layout {
     }
 
     private static ClassValue<Layout> cache(Function<Class<?>, Layout> factory) {
-        return new ClassValue<>() {
+        return new ClassCache<>() {
             @Override
             protected Layout computeValue(Class<?> type) {
                 return factory.apply(type);

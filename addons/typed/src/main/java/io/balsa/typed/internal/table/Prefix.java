@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.table;
 
+import io.balsa.typed.internal.model.ClassCache;
 import io.balsa.typed.internal.model.KeyComparator;
 import io.balsa.typed.internal.model.Records;
 import java.lang.invoke.MethodHandle;
@@ -15,7 +16,7 @@ final class Prefix {
     private static final MethodHandle OBJECTS = step("compareObject", Object.class);
     private static final MethodHandle UNTYPED = step("compareUntyped", Object.class);
 
-    private static final ClassValue<KeyType> TYPES = new ClassValue<>() {
+    private static final ClassValue<KeyType> TYPES = new ClassCache<>() {
         @Override
         protected KeyType computeValue(Class<?> type) {
             if (!type.isRecord()) {

@@ -1,5 +1,6 @@
 package io.balsa.typed.internal.table;
 
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * tables refuse it, except those that were made in the same scope. A table does not know its state machine, so it asks the thread.
  */
 public final class ReadOnlyScope implements AutoCloseable {
-    private static final ThreadLocal<ReadOnlyScope> OF_THREAD = ThreadLocal.withInitial(ReadOnlyScope::new);
+    /** Null on a thread that has opened none: a value would keep this class loaded for as long as an application's thread lives. */
+    private static final ThreadLocal<@Nullable ReadOnlyScope> OF_THREAD = new ThreadLocal<>();
 
     /** The open scopes of all threads, which spares most writes the thread local. A thread needs to see only its own. */
     private static final AtomicInteger OPEN = new AtomicInteger();
@@ -36,6 +38,10 @@ public final class ReadOnlyScope implements AutoCloseable {
     /** Allocates nothing after a thread's first call. The same thread must close the scope. */
     public static ReadOnlyScope open(String method) {
         ReadOnlyScope scope = OF_THREAD.get();
+        if (scope == null) {
+            scope = new ReadOnlyScope();
+            OF_THREAD.set(scope);
+        }
         if (scope.depth++ == 0) {
             scope.method = method;
             scope.id = 0;
@@ -53,7 +59,7 @@ public final class ReadOnlyScope implements AutoCloseable {
 
     /** Ends the scope that this thread has opened. */
     static void closeCurrent() {
-        OF_THREAD.get().close();
+        Objects.requireNonNull(OF_THREAD.get()).close();
     }
 
     /** Identifies this thread's scope among all; 0 if it is in none. */
@@ -87,6 +93,6 @@ public final class ReadOnlyScope implements AutoCloseable {
             return null;
         }
         ReadOnlyScope scope = OF_THREAD.get();
-        return scope.depth == 0 ? null : scope;
+        return scope == null || scope.depth == 0 ? null : scope;
     }
 }

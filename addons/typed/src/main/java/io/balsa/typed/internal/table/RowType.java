@@ -2,6 +2,7 @@ package io.balsa.typed.internal.table;
 
 import static io.balsa.typed.internal.model.ScalarHash.mix;
 
+import io.balsa.typed.internal.model.ClassCache;
 import io.balsa.typed.internal.model.Records;
 import io.balsa.typed.internal.model.ScalarHash;
 import io.balsa.typed.internal.model.StoredNames;
@@ -28,7 +29,7 @@ public final class RowType {
             Records.method(MethodHandles.lookup(), "toBits", long.class, double.class);
     private static final MethodHandle HASH = Records.method(MethodHandles.lookup(), "hashOf", long.class, Object.class);
     static final MethodHandle MIX = Records.method(MethodHandles.lookup(), "mixIn", long.class, long.class, long.class);
-    private static final ClassValue<RowType> TYPES = new ClassValue<>() {
+    private static final ClassValue<RowType> TYPES = new ClassCache<>() {
         @Override
         protected RowType computeValue(Class<?> type) {
             return new RowType(type);
