@@ -149,7 +149,8 @@ public interface StateMachineCalls {
 
     /**
      * Whether that {@linkplain StateMachine#highestVersion version} of the state machine, or a later one, is in force. If so, later commands are
-     * applied by its rules, and may have the types of the release that brought it. The answer can be late, but is never early.
+     * applied by its rules. The answer can be late, but is never early. The types of a release come into force with its version, unless the members
+     * have that version with different types, as when a second rollout begins before the first has ended.
      *
      * <p>A node answers from memory. A client remembers a version that is in force. About a higher one it asks the leader, unless it has had an
      * answer in the last 100 ms. It then blocks as {@link #queryAndWait(byte[], Duration)} does, and returns false after the default timeout.

@@ -35,7 +35,7 @@ class HandlersUnderTestTest {
 
     record Get() implements Command.Returns<Long> {}
 
-    static final class Sum extends TypedStateMachine<Add, Get, Long, Long> {
+    static class Sum extends TypedStateMachine<Add, Get, Long, Long> {
         Sum() {
             super(PROTOCOL, Long.class, 0L);
         }
@@ -150,6 +150,23 @@ class HandlersUnderTestTest {
                     .containsExactlyElementsOf(
                             LongStream.rangeClosed(1, 500).boxed().toList());
         }
+    }
+
+    @Test
+    void aHandlerSeesAVersionComeIntoForce() {
+        driver.holdUpgrade();
+        driver.upgrade(() -> new Sum() {
+            @Override
+            public int highestVersion() {
+                return 1;
+            }
+        });
+        assertThat(client.isInForce(1)).isFalse();
+
+        driver.releaseUpgrade();
+
+        assertThat(client.isInForce(1)).isTrue();
+        assertThat(client.isInForce(2)).isFalse();
     }
 
     @Test

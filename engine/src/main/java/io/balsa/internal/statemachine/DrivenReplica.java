@@ -172,6 +172,10 @@ public final class DrivenReplica implements Outbox, FeedEvents.Sink {
         return new Outcome.Applied(applier.index(), term, copy(result.bytes(), 0, result.length()));
     }
 
+    public int versionInForce() {
+        return applier.service.version().inForce();
+    }
+
     public Instant now() {
         return now;
     }

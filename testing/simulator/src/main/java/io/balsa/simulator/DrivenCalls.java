@@ -51,6 +51,13 @@ final class DrivenCalls implements Wakeup, CallEvents, SessionCalls.OpenSession 
         this.reserved = reserved;
         pending = new PendingCalls(replica.limits, System::nanoTime, CHECK, this);
         pending.connect(this, new Completions.Consumer() {});
+        pending.knowVersionFrom(this::versionInForce);
+    }
+
+    private int versionInForce() {
+        synchronized (replica) {
+            return replica.versionInForce();
+        }
     }
 
     StateMachineCalls methods() {
