@@ -115,6 +115,7 @@
             <validValue name="RESULTS" sinceVersion="6" description="APPLIED for consecutive commands of a batch: the payload is an int32 length and the bytes of each result">4</validValue>
             <validValue name="RUNNING" sinceVersion="19" description="No outcome yet: the read whose correlation id is the payload takes much time or memory. The reply's own id is -1, which no request has, so earlier releases ignore it">5</validValue>
             <validValue name="SLOW_START" sinceVersion="19" description="NOT_APPENDED with the reason BUSY, where the node has room but does not know yet what so many calls of this sender cost">6</validValue>
+            <validValue name="QUEUED" sinceVersion="20" description="No outcome: calls wait for the state machine of this node for `index` nanoseconds. Its id is -1, as with RUNNING">7</validValue>
         </enum>
         <enum name="RecordType" encodingType="uint8">
             <validValue name="SEGMENT" description="First of every segment: what all segments before it add up to">1</validValue>

@@ -24,6 +24,12 @@ public final class QueueDelay {
     private long headStartNs;
     private boolean isTimedSmall;
 
+    /** The longest wait for a state machine in the present round, or half of that in the round before. */
+    private long heldUpNs;
+
+    /** Read only until there is a base. */
+    private long sharingUnits;
+
     private boolean hasBase;
     private long baseNs;
     private long lastSmallNs = Long.MAX_VALUE;
@@ -57,7 +63,7 @@ public final class QueueDelay {
         progressAtNs = nowNs;
         if (isTiming() && !hasBase && !isTimedSmall) {
             // The first round has a queue of its own, except for what leaves it first.
-            baseNs = nowNs - timedAtNs;
+            baseNs = firstBaseNs(nowNs - timedAtNs);
             hasBase = true;
         }
     }
@@ -86,8 +92,24 @@ public final class QueueDelay {
         timedAtNs = nowNs;
         timedUnits = Math.max(1, units);
         isTimedSmall = isSmall;
+        heldUpNs /= 2;
         // What is ahead of it may be almost through.
         headStartNs = Math.max(0, nowNs - progressAtNs);
+    }
+
+    /** A state machine holds up the present round for that long. Less in flight would not shorten that, so it counts like the base. */
+    public void onHeldUp(long ns) {
+        heldUpNs = Math.max(heldUpNs, ns);
+    }
+
+    /** As of {@link #onHeldUp}, and halved with each round. */
+    public long heldUpNs() {
+        return heldUpNs;
+    }
+
+    /** So many units have entered a queue in which even the first waits for all. They may lengthen the first round, which sets the base. */
+    public void onSharing(long units) {
+        sharingUnits += units;
     }
 
     /** What is timed will not leave the queue. A round that is long already counts. */
@@ -109,7 +131,7 @@ public final class QueueDelay {
      * @param mostUnits that were in flight during the round
      */
     public void countFollowing(long mostUnits, long nowNs) {
-        boolean mayExplain = isLong(baseNs + (long) ((mostUnits - timedUnits) * hopedUnitNs));
+        boolean mayExplain = isLong(leastNs() + (long) ((mostUnits - timedUnits) * hopedUnitNs));
         if (isTimedSmall && hasBase && mayExplain && isLong(nowNs - timedAtNs)) {
             isTimedSmall = false;
             timedUnits = mostUnits;
@@ -129,8 +151,9 @@ public final class QueueDelay {
      */
     public long unitsOfLongRound(long nowNs, long mostUnitNs) {
         long tookNs = nowNs - timedAtNs;
-        boolean isDelayed = hasBase && tookNs - baseNs > delayNs && tookNs - baseNs < timedUnits * mostUnitNs;
-        return isDelayed ? (long) (timedUnits * Math.max(1, (2.0 * baseNs + delayNs) / tookNs)) : Long.MAX_VALUE;
+        long addedNs = tookNs - leastNs();
+        boolean isDelayed = hasBase && addedNs > delayNs && addedNs < timedUnits * mostUnitNs;
+        return isDelayed ? (long) (timedUnits * Math.max(1, (2.0 * leastNs() + delayNs) / tookNs)) : Long.MAX_VALUE;
     }
 
     /** What is timed has left the queue. */
@@ -143,7 +166,8 @@ public final class QueueDelay {
 
     private void onRound(long tookNs, double sampleNs, boolean isSmall) {
         // One small round may have met a stall or the traffic of others, so it does not lift a limit.
-        baseNs = !hasBase || (isSmall && !hasQueue()) ? tookNs : Math.min(tookNs, isSmall ? lastSmallNs : baseNs);
+        long mostNs = isSmall && !hasQueue() ? tookNs : Math.min(tookNs, isSmall ? lastSmallNs : baseNs);
+        baseNs = hasBase ? mostNs : firstBaseNs(tookNs);
         hasBase = true;
         lastSmallNs = isSmall ? tookNs : lastSmallNs;
         if (isLong(tookNs)) {
@@ -155,12 +179,22 @@ public final class QueueDelay {
         unitNs = Math.min(sampleNs, longNs == 0 || isLong(tookNs) ? lastUnitNs : unitNs);
         lastUnitNs = sampleNs;
         hopedUnitNs = Math.min(hopedUnitNs, sampleNs / HOPED_FACTOR);
-        addedUnitNs = Math.min((double) (tookNs - 2 * baseNs) / timedUnits, HOPED_FACTOR * hopedUnitNs);
+        addedUnitNs = Math.min((double) (tookNs - 2 * leastNs()) / timedUnits, HOPED_FACTOR * hopedUnitNs);
+    }
+
+    /** Half of the first round, if what shared it may explain the rest. Too long a base would let a flood into a narrow link. */
+    private long firstBaseNs(long tookNs) {
+        return 2 * sharingUnits * CHEAPER_FACTOR * hopedUnitNs > tookNs ? tookNs / 2 : tookNs;
     }
 
     /** A round may first wait for the one before it, as for a sync. */
     private boolean isLong(long roundNs) {
-        return roundNs > 2 * baseNs + delayNs;
+        return roundNs > 2 * leastNs() + delayNs;
+    }
+
+    /** What the present round takes with next to nothing in flight. */
+    private long leastNs() {
+        return Math.max(baseNs, heldUpNs);
     }
 
     /** How long a round takes without a queue; {@link Long#MAX_VALUE} before the first. */
@@ -191,6 +225,6 @@ public final class QueueDelay {
     /** As {@link #predictNs}, beyond a round without a queue. */
     public long excessNs(long units, long nowNs) {
         long assumedNs = (long) (units * Math.max(hopedUnitNs, addedUnitNs));
-        return Math.max(0, Math.max(predictNs(units, nowNs), assumedNs) - 2 * baseNs);
+        return Math.max(0, Math.max(predictNs(units, nowNs), assumedNs) - 2 * leastNs());
     }
 }

@@ -36,6 +36,7 @@ public final class Answers implements LoopPart {
 
     public void applied(Requester requester, ResultBlock results) {
         if (requester.kind == Requester.LOCAL) {
+            sender.onQueued(load.longWaitNs());
             sender.onApplied(requester.correlationId, results);
         } else {
             ReplyBatch batch = batchFor(requester);
@@ -186,6 +187,7 @@ public final class Answers implements LoopPart {
         if (batch != null && !batch.isListed()) {
             batch.listed(true);
             unsent.add(batch);
+            batch.queued(load.longWaitNs());
         }
         return batch;
     }

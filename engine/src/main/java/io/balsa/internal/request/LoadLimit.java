@@ -51,6 +51,7 @@ public final class LoadLimit implements LoopPart {
 
     private LongSupplier eventRoom = () -> Long.MAX_VALUE;
     private long busyAtPollNs;
+    private long turnWorkNs;
     private long refusedCommands;
     private long refusedReads;
 
@@ -90,8 +91,11 @@ public final class LoadLimit implements LoopPart {
     /** Once a turn, after entries were committed and applied. */
     public void poll() {
         long nowNs = context.clock().nowNs();
+        turnWorkNs = busyNs() - busyAtPollNs;
         if (context.isLeader()) {
             commits.poll(nowNs);
+            // A round waits for a turn of a follower, and for one of the leader.
+            commits.queue.onHeldUp(2 * turnWorkNs);
         }
         timers.poll();
         if (commands != null) {
@@ -112,6 +116,14 @@ public final class LoadLimit implements LoopPart {
         long overloadedNs = commands == null ? 0 : commands.limit.overloadedNs(nowNs);
         replication.onLoad(commandCost.predictNs(1), commandCost.callNs(), commandCost.totalNs(), overloadedNs);
         timeStalls(nowNs);
+    }
+
+    /** How long calls wait for the state machine, with its work in the last turn; 0 unless that is well beyond the delay. */
+    long longWaitNs() {
+        long waitNs = turnWorkNs
+                + (commandLimit == null ? 0 : commandLimit.senders.queuedNs())
+                + (reads == null ? 0 : reads.senders.queuedNs());
+        return waitNs > 2 * delayNs ? waitNs : 0;
     }
 
     /** Time in the state machine, or in other groups of a busy host, is load and makes no stall. */

@@ -98,6 +98,18 @@ public final class ReplyBatch {
                 .putPayload(id, 0, Long.BYTES);
     }
 
+    /** Tells the receiver how long calls wait for the state machine, unless that is 0. It would otherwise blame its link (Rule 90). */
+    void queued(long waitNs) {
+        if (waitNs > 0) {
+            begin(-1, 0)
+                    .index(waitNs)
+                    .term(0)
+                    .status(ReplyStatus.QUEUED)
+                    .reason((short) 0)
+                    .putPayload(NOTHING, 0, 0);
+        }
+    }
+
     void outOfOrder(long correlationId, long expectedNumber) {
         refuse(correlationId, ReplyStatus.NOT_APPENDED, Reason.OUT_OF_ORDER);
         reply.index(expectedNumber);
@@ -232,9 +244,10 @@ public final class ReplyBatch {
         RepliesDecoder dropped =
                 new RepliesDecoder().wrap(frame, Envelope.LENGTH, blockLength, MessageHeaderEncoder.SCHEMA_VERSION);
         int held = 0;
-        for (ReplyDecoder each = dropped.reply(); each.hasNext(); held++) {
-            each.next();
-            if (mayRememberAnother()) {
+        for (ReplyDecoder each = dropped.reply(); each.hasNext(); ) {
+            boolean isAnswer = each.next().status() != ReplyStatus.QUEUED;
+            held += isAnswer ? 1 : 0;
+            if (isAnswer && mayRememberAnother()) {
                 boolean isResult = each.status() == ReplyStatus.APPLIED || each.status() == ReplyStatus.RESULTS;
                 long status = isResult ? ReplyStatus.UNKNOWN.value() : each.statusRaw();
                 lost.addLong(each.correlationId());

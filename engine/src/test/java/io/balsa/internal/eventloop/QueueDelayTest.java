@@ -72,6 +72,32 @@ class QueueDelayTest {
     }
 
     @Test
+    void aWaitForAStateMachineIsNoQueueButExcusesFewLaterRounds() {
+        round(SMALL, 1);
+        queue.begin(nowNs, 10_000, false);
+        queue.onHeldUp(200 * MS);
+        nowNs += 220 * MS;
+        queue.end(nowNs);
+        round(10_000, 220);
+        assertThat(queue.hasQueue()).isFalse();
+
+        round(10_000, 220);
+
+        assertThat(queue.hasQueue()).isTrue();
+    }
+
+    @Test
+    void aFirstRoundThatWasSharedWithABurstCountsByHalf() {
+        QueueDelay hopeful = new QueueDelay(DELAY_NS, 2_000);
+        hopeful.begin(nowNs, SMALL, true);
+        hopeful.onSharing(1_000_000);
+
+        hopeful.end(nowNs + 400 * MS);
+
+        assertThat(hopeful.baseNs()).isEqualTo(200 * MS);
+    }
+
+    @Test
     void aFirstBurstIsLimitedByTheHopedCost() {
         QueueDelay hopeful = new QueueDelay(DELAY_NS, 2_000);
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** What elastic loops with the default limits retain once they have released their buffers. */
 class IdleFootprintTest {
     private static final int GROUPS = 100;
-    private static final int MAX_REPLICA_BYTES = 23 * 1024 + 128;
+    private static final int MAX_REPLICA_BYTES = 23 * 1024 + 384;
     private static final int MAX_CLIENT_BYTES = 6 * 1024 + 128;
     private static final RaftConfig RAFT = RaftConfig.builder().build();
     private static final LimitsConfig LIMITS = LimitsConfig.builder().build();

@@ -100,7 +100,7 @@ class NeighbourTest {
 
     /** The light client sends 1,000 commands a second, and the neighbour three times what a state machine can do. */
     @ParameterizedTest
-    @CsvSource({"100, false", "20, false", "100, true"})
+    @CsvSource({"100, false", "20, false", "100, true", "20, true"})
     void thatHoldsThroughATransferAndAKill(int costMs, boolean isOnHosts) throws Exception {
         CappedCluster cluster =
                 isOnHosts ? CappedCluster.ofHosts(3, "", "-Xmx512m") : CappedCluster.ofNodes(3, "", "-Xmx512m");

@@ -364,6 +364,20 @@ abstract class Lane implements Request.Owner {
         }
     }
 
+    /** As {@link Throttle#onForwarded}. */
+    final void onForwarded(Request request) {
+        if (throttle != null) {
+            throttle.onForwarded(request);
+        }
+    }
+
+    /** As {@link Throttle#onQueued}. */
+    final void onQueued(long waitNs) {
+        if (throttle != null) {
+            throttle.onQueued(waitNs);
+        }
+    }
+
     /** As {@link Throttle#idleNs}. */
     final long throttledNs() {
         return throttle == null ? Long.MAX_VALUE : throttle.idleNs();

@@ -44,6 +44,7 @@ public final class Sender {
     private final ResultBlock results = new ResultBlock();
     private final long process;
     private final int ownBatchLimit;
+    private final boolean isMember;
 
     /** Whether the node at the other end is no leader. */
     private boolean takesOnlyReads;
@@ -90,6 +91,7 @@ public final class Sender {
         this.calls = calls;
         this.session = session;
         this.process = process;
+        isMember = envelope.nodeId() != 0;
         commands = new CommandLane(calls, session);
         reads = new ReadLane(calls);
         withoutSession = new OtherLane(calls, CallKinds.PLAIN);
@@ -169,6 +171,9 @@ public final class Sender {
             for (Request framed = request; framed != null; framed = framed.nextInFrame) {
                 if (isSent) {
                     laneOf(framed).onSent(framed, Lane.SENT, epoch);
+                    if (isMember) {
+                        laneOf(framed).onForwarded(framed);
+                    }
                     sent += framed.count();
                 } else {
                     laneOf(framed).onUnframed(framed);
@@ -254,6 +259,9 @@ public final class Sender {
             boolean isUsed;
             if (reply.statusRaw() == ReplyStatus.RUNNING.value()) {
                 isUsed = onRunning(reply, replies);
+            } else if (reply.statusRaw() == ReplyStatus.QUEUED.value()) {
+                onQueued(reply.index());
+                isUsed = true;
             } else if ((token & PROBE_MARK) == PROBE_MARK) {
                 isUsed = isApplied && onProbeAnswered(token, listener.firstEpoch());
             } else {
@@ -267,6 +275,13 @@ public final class Sender {
             }
             ignoredReplies += isUsed ? 0 : 1;
             reply.skipPayload();
+        }
+    }
+
+    /** The node reports that calls wait so long for its state machine. */
+    public void onQueued(long waitNs) {
+        for (int i = 0; waitNs > 0 && i < lanes.length; i++) {
+            lanes[i].onQueued(waitNs);
         }
     }
 

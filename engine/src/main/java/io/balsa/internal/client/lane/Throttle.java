@@ -158,6 +158,11 @@ final class Throttle {
         }
     }
 
+    /** A follower has sent it to its leader. Its acknowledgements leave behind it, so earlier calls wait for it too. */
+    void onForwarded(Request request) {
+        path.onSharing(request.size());
+    }
+
     /** By how much sending is ahead of its pace once so many more calls have left. */
     private long pacedNs(long calls) {
         if (!hasWindow() || isOnBusyHost) {
@@ -166,6 +171,11 @@ final class Throttle {
         double perRound = (PACE + growth) * Math.max(Math.max(1, window), lastMostInFlight);
         long aheadNs = inFlight == 0 ? 0 : Math.clamp(pacedUntilNs - nowNs(), 0, path.roundNs());
         return aheadNs + (long) (calls * path.roundNs() / perRound);
+    }
+
+    /** A member's own turns are as long as the commands that it applies, and its pace must allow a turn's calls. */
+    private long burstNs() {
+        return Math.max(BURST_NS, path.heldUpNs());
     }
 
     /** It is in flight no longer. */
@@ -231,7 +241,7 @@ final class Throttle {
         if (isPaused()) {
             return pauseNs - (nowNs() - pausedAtNs);
         }
-        return pacedNs(0) > BURST_NS ? pacedNs(0) - BURST_NS : Long.MAX_VALUE;
+        return pacedNs(0) > burstNs() ? pacedNs(0) - burstNs() : Long.MAX_VALUE;
     }
 
     /** Whether another request may follow so many calls. */
@@ -242,7 +252,7 @@ final class Throttle {
         boolean hasRoom = !isPaused()
                 && calls <= window
                 && !isPathFull(calls)
-                && pacedNs(Math.max(0, calls - inFlight)) <= BURST_NS;
+                && pacedNs(Math.max(0, calls - inFlight)) <= burstNs();
         if (!hasRoom) {
             onBacklog();
         }
@@ -303,6 +313,11 @@ final class Throttle {
         growsFasterAt = (1 + growth) * window;
     }
 
+    /** Calls wait that long for the node's state machine. The node limits that queue itself, and a smaller window would only starve this process. */
+    void onQueued(long waitNs) {
+        path.onHeldUp(waitNs);
+    }
+
     /** How long a refusal takes to arrive; 0 before the first. */
     long refusalNs() {
         return Math.clamp(refusalNs, 0, path.baseNs());
@@ -349,7 +364,10 @@ final class Throttle {
             growsFasterAt = (1 + growth) * window;
         }
         pauseNs = 0;
-        path.onProgress(nowNs());
+        // The first round is timed by its first result, which a call that left before that round must not pass for.
+        if (path.baseNs() != Long.MAX_VALUE || request.sentAtNs - path.timedAtNs() >= 0) {
+            path.onProgress(nowNs());
+        }
         if (request == timed && path.isTiming() && calls == request.unanswered()) {
             path.countFollowing(bytesOf(mostInFlight), nowNs());
             mostWindow = isOnBusyHost ? UNLIMITED : path.unitsOfLongRound(nowNs(), HOPED_NS_PER_BYTE) / bytesOf(1);
@@ -393,6 +411,13 @@ final class Throttle {
         long newestLeftNs = last.deadlineNs() - nowNs() >= leftNs ? last.deadlineNs() - nowNs() : timeoutNs;
         long spareNs = newestLeftNs - backlog.waitNs(open);
         long responseNs = Math.max(backlog.responseNs(timeoutNs, roundNs, ahead), othersNs);
+        if (path.hasQueue()) {
+            // The first calls of a window wait for the last too, because a follower's acknowledgement leaves after
+            // them.
+            long calls = hasWindow() ? Math.max(sent, Math.min((long) window, open)) : sent;
+            long queueNs = Math.min(path.predictNs(bytesOf(calls), nowNs()), backlog.waitNs(calls));
+            responseNs = Math.max(responseNs, path.baseNs() + queueNs);
+        }
         long marginNs = backlog.marginNs(timeoutNs, request.isChained(), spareNs, newestLeftNs - leftNs, responseNs);
         // Dropping a numbered batch ends its chain, which costs a round trip.
         boolean isShed = !request.isChained() && backlog.isTooLong(timeoutNs, open);

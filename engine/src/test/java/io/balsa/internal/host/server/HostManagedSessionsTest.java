@@ -1,15 +1,18 @@
 package io.balsa.internal.host.server;
 
 import static io.balsa.internal.host.server.TurnedHosts.ADD;
+import static io.balsa.internal.host.server.TurnedHosts.EVICT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.api.Effects;
+import io.balsa.internal.client.Heard;
+import io.balsa.internal.runtime.NodeLoop;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rule 78 in a group that is created while one of its hosts is down. */
+/** Rule 78 on hosts. */
 class HostManagedSessionsTest {
     private final TurnedHosts hosts = new TurnedHosts(3, "balsa.raft.upgrade-wait = 1s");
 
@@ -38,9 +41,34 @@ class HostManagedSessionsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aHostWithMoreCommandsInFlightGetsTheReasonForItsEviction(boolean leads) {
+        hosts.create(1);
+        int leader = loopOn(1).raft().leaderId();
+        TurnedHosts.Host host = hosts.host(leads ? leader : leader % 3 + 1);
+        Heard heard = new Heard();
+        loopOn(host.id).deliverTo(heard);
+        for (int i = 0; i < 20; i++) {
+            hosts.await(host.submit(1, ADD)).asLong();
+        }
+        hosts.pass(3_000);
+
+        var _ = host.submit(1, EVICT);
+        host.shard.turn();
+        var _ = host.submit(1, ADD);
+        host.shard.turn();
+        hosts.pass(200);
+
+        assertThat(heard.numbers).startsWith(20L, Heard.EVICTED).containsOnlyOnce(Heard.EVICTED);
+    }
+
+    private NodeLoop loopOn(int host) {
+        return (NodeLoop)
+                requireNonNull(requireNonNull(hosts.host(host).shard.find(1)).loop());
+    }
+
     private Effects effectsOn(int host) {
-        return requireNonNull(requireNonNull(hosts.host(host).shard.find(1)).loop())
-                .service()
-                .effects();
+        return loopOn(host).service().effects();
     }
 }

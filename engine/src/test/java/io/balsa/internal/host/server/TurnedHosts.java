@@ -32,6 +32,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,6 +58,8 @@ final class TurnedHosts {
     static final byte POISON = 3;
     /** Publishes one event of {@link #PUBLISHED_BYTES}. */
     static final byte PUBLISH = 4;
+    /** Sends its caller the count, and ends that session. */
+    static final byte EVICT = 5;
 
     static final int PUBLISHED_BYTES = 4_000;
 
@@ -210,6 +213,12 @@ final class TurnedHosts {
                     requireNonNull(effects)
                             .publish("topic", new UnsafeBuffer(new byte[PUBLISHED_BYTES]), 0, PUBLISHED_BYTES);
                 case ADD_LATER -> requireNonNull(effects).schedule(command.index(), command.clusterTimeMs() + 3_000);
+                case EVICT -> {
+                    UnsafeBuffer reason = new UnsafeBuffer(new byte[Long.BYTES]);
+                    reason.putLong(0, value, ByteOrder.LITTLE_ENDIAN);
+                    requireNonNull(effects).send(command.session(), reason, 0, Long.BYTES);
+                    effects.endSession(command.session());
+                }
                 default -> {
                     if (host.isPoisoned) {
                         throw new IllegalStateException("poison");

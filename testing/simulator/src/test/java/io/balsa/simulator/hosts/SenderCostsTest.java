@@ -80,6 +80,35 @@ class SenderCostsTest {
                 "5s crash-leader ms=12000");
     }
 
+    @Test
+    void aLightClientDoesNotTakeCostlyCommandsForANarrowLink() {
+        assertServed(Run.of(lateNeighbour("remote", 100, 2_000)));
+    }
+
+    /** A follower's own turns become long too. With 300 bytes, the leader could take its rounds for a narrow disk. */
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"follower, 100, 5000", "leader, 100, 10000", "remote, 300, 2000"})
+    void neitherDoMembersAndHosts(String light, int bytes, int syncUs) {
+        Plan plan = lateNeighbour(light, bytes, syncUs);
+        assertServed(Run.of(plan));
+        assertServed(PlanOnHosts.of(plan));
+    }
+
+    /** The light client and the leader have timed short rounds, before commands of 100 ms begin. */
+    private static Plan lateNeighbour(String light, int bytes, int syncUs) {
+        String sync = " minUs=" + syncUs / 10 + " maxUs=" + syncUs;
+        return plan(
+                "submit-ms=3000 session-ms=10000 safety-ms=13000",
+                "0s slow-sync node=1" + sync,
+                "0s slow-sync node=2" + sync,
+                "0s slow-sync node=3" + sync,
+                "2s offer-load at=" + light + " callers=1 calls=commands bytes=" + bytes + " perSecond=1000 ms=7500",
+                "3s serve-light-callers roundMs=300 percent=70 ms=6500",
+                "3s offer-work team=1 at=remote callers=1 calls=commands costUs=100000 resultBytes=0 perSecond=30"
+                        + " ms=6500");
+    }
+
     /** The leader has forgotten the client's first command, so its slow start has rounds of over a second. */
     @Test
     void aLightClientLosesNoCallWhenAllDisksTurnSlow() {
