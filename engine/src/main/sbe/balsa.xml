@@ -700,7 +700,7 @@
     <sbe:message name="ClusterRequest" id="18">
         <field name="kind" id="1" type="ClusterRequestKind"/>
         <field name="fromIndex" id="2" type="int64" description="CHANGE: index of the configuration that it starts from"/>
-        <field name="target" id="3" type="int32" description="TRANSFER: who is to lead; 0 for the best. READMIT: who begins a new life"/>
+        <field name="target" id="3" type="int32" description="TRANSFER: who is to lead; 0 for the best. READMIT: who begins a new life. MEMBERS: 1 asks for the state machine's version in force, and the reply is that int32; 0.10.0 ignores it"/>
         <group name="member" id="4" dimensionType="groupSizeEncoding">
             <field name="id" id="5" type="int32"/>
             <field name="priority" id="6" type="int32"/>
