@@ -1,10 +1,12 @@
 package io.balsa.internal.statemachine;
 
 import io.balsa.api.CommandFeed;
+import io.balsa.api.CommandId;
 import io.balsa.api.Identity;
 import io.balsa.api.Outcome;
 import io.balsa.api.StateInspector;
 import io.balsa.api.StateMachine;
+import io.balsa.api.StateMachineCalls;
 import io.balsa.api.StateMachineSchema;
 import io.balsa.api.TypeInspector;
 import io.balsa.codec.EntryType;
@@ -52,7 +54,10 @@ public final class DrivenReplica implements Outbox, FeedEvents.Sink {
 
     public final List<CommandFeed.Event> events = new ArrayList<>();
     public final List<Exception> rollbacks = new ArrayList<>();
-    public final LimitsConfig limits;
+    final LimitsConfig limits;
+
+    /** The outcomes of the commands with reserved ids, of all sessions. */
+    final Map<CommandId, Outcome> reserved = new HashMap<>();
 
     private final EntryFrame.Writer writer = new EntryFrame.Writer();
     private final Map<Long, Client> clients = new HashMap<>();
@@ -149,7 +154,12 @@ public final class DrivenReplica implements Outbox, FeedEvents.Sink {
                 append(EntryType.ONCE, payload, client.id, CommandNumber.pack(number, number), define(client.caller)));
     }
 
-    public Outcome submitWithoutSession(@Nullable Identity caller, byte[] command) {
+    /** Every form of call, in the session of that client. */
+    public StateMachineCalls calls(Client client) {
+        return new DrivenCalls(this, client).methods();
+    }
+
+    Outcome submitWithoutSession(@Nullable Identity caller, byte[] command) {
         return applied(append(EntryType.COMMAND, limited(command), 0, 0, define(caller)));
     }
 

@@ -2,7 +2,6 @@ package io.balsa.simulator;
 
 import io.balsa.api.Command.Returns;
 import io.balsa.api.CommandFeed;
-import io.balsa.api.CommandId;
 import io.balsa.api.Identity;
 import io.balsa.api.Outcome;
 import io.balsa.api.ReplicatedStateMachine.Encoding;
@@ -15,9 +14,7 @@ import io.balsa.internal.statemachine.DrivenReplica;
 import io.balsa.node.StateMachineException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -36,11 +33,7 @@ public final class TestDriver<C, Q, R> {
     private final Encoding<C, Q, R> protocol;
     private final DrivenReplica replica;
 
-    /** The outcomes of the commands with reserved ids. */
-    private final Map<CommandId, Outcome> reserved;
-
-    private TestDriver(Encoding<C, Q, R> protocol, DrivenReplica replica, Map<CommandId, Outcome> reserved) {
-        this.reserved = reserved;
+    private TestDriver(Encoding<C, Q, R> protocol, DrivenReplica replica) {
         this.protocol = protocol;
         this.replica = replica;
     }
@@ -72,7 +65,7 @@ public final class TestDriver<C, Q, R> {
             Supplier<? extends StateMachine> stateMachines,
             LimitsConfig limits,
             SessionConfig sessions) {
-        return new TestDriver<>(protocol, new DrivenReplica(stateMachines, limits, sessions), new HashMap<>());
+        return new TestDriver<>(protocol, new DrivenReplica(stateMachines, limits, sessions));
     }
 
     /** As {@link Session#submit}, in the driver's own {@link #session}. */
@@ -206,7 +199,7 @@ public final class TestDriver<C, Q, R> {
     public <C2, Q2, R2> TestDriver<C2, Q2, R2> upgrade(
             Encoding<C2, Q2, R2> nextProtocol, Supplier<? extends StateMachine> release) {
         upgrade(release);
-        return new TestDriver<>(nextProtocol, replica, reserved);
+        return new TestDriver<>(nextProtocol, replica);
     }
 
     /** Keeps the present version and schema in force through later upgrades, as {@code balsa upgrade hold} does, to test a rollback. */
@@ -263,7 +256,7 @@ public final class TestDriver<C, Q, R> {
          * one from a callback. Several threads may call at once, as long as none uses the driver's other methods meanwhile.
          */
         public StateMachineCalls calls() {
-            return new DrivenCalls(replica, client, reserved).methods();
+            return replica.calls(client);
         }
 
         /** All messages that this session has received, in order. */

@@ -1,4 +1,4 @@
-package io.balsa.simulator;
+package io.balsa.internal.statemachine;
 
 import io.balsa.api.CommandId;
 import io.balsa.api.Outcome;
@@ -14,8 +14,6 @@ import io.balsa.internal.client.PendingCalls;
 import io.balsa.internal.client.Request;
 import io.balsa.internal.client.SessionCalls;
 import io.balsa.internal.eventloop.Wakeup;
-import io.balsa.internal.statemachine.DrivenReplica;
-import io.balsa.internal.statemachine.ResultBuffer;
 import io.balsa.internal.wire.ResultBlock;
 import io.balsa.internal.wire.SettledCommand;
 import java.util.ArrayList;
@@ -25,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one session of a {@link TestDriver}. They pass the queue and the streams of a real client. In place of waking an event loop, each
+ * The calls of one session of a {@link DrivenReplica}. They pass the queue and the streams of a real client. In place of waking an event loop, each
  * caller takes a turn itself, under the replica's lock.
  */
 final class DrivenCalls implements Wakeup, CallEvents, SessionCalls.OpenSession {
@@ -44,11 +42,10 @@ final class DrivenCalls implements Wakeup, CallEvents, SessionCalls.OpenSession 
     private boolean isTurning;
     private @Nullable Throwable failure;
 
-    /** @param reserved the outcomes of commands with reserved ids, of all sessions */
-    DrivenCalls(DrivenReplica replica, DrivenReplica.Client client, Map<CommandId, Outcome> reserved) {
+    DrivenCalls(DrivenReplica replica, DrivenReplica.Client client) {
         this.replica = replica;
         this.client = client;
-        this.reserved = reserved;
+        reserved = replica.reserved;
         pending = new PendingCalls(replica.limits, System::nanoTime, CHECK, this);
         pending.connect(this, new Completions.Consumer() {});
         pending.knowVersionFrom(this::versionInForce);
