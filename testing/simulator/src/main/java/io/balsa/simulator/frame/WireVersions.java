@@ -1,6 +1,8 @@
 package io.balsa.simulator.frame;
 
 import io.balsa.codec.EntryType;
+import io.balsa.codec.FeedRequestDecoder;
+import io.balsa.codec.MessageHeaderDecoder;
 import io.balsa.codec.MessageHeaderEncoder;
 import io.balsa.spi.EntryFrame;
 import org.agrona.MutableDirectBuffer;
@@ -18,6 +20,10 @@ public final class WireVersions {
     /** Makes a frame pass for one of another release. */
     public static void rewrite(MutableDirectBuffer frame, int version) {
         new MessageHeaderEncoder().wrap(frame, 0).version(version);
+    }
+
+    public static boolean isFeedRequest(MutableDirectBuffer frame) {
+        return new MessageHeaderDecoder().wrap(frame, 0).templateId() == FeedRequestDecoder.TEMPLATE_ID;
     }
 
     public static boolean isRaise(EntryFrame entry) {

@@ -35,7 +35,9 @@ final class Releases implements NodeObserver {
         record.onOldReleases();
         simulation.observe(this);
         simulation.network().rewriteWith(message -> {
-            if (old.contains(message.from())) {
+            // An earlier release does not see that a reader accepts pages that end inside an index.
+            if (old.contains(message.from())
+                    || (old.contains(message.to()) && WireVersions.isFeedRequest(message.frame()))) {
                 WireVersions.rewrite(message.frame(), Math.max(Envelope.OLDEST_VERSION, firstVersion));
             }
         });
